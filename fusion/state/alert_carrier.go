@@ -6,13 +6,22 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// A carrier is an alert that takes something up the ladder for which no dispatcher has come, such as an unread
-// plea. Package fusion/duty/queue decides when. A carrier has no unit and no group, so only desks see it.
+// A carrier is an alert that the system raises when no dispatcher attends to something in the duty room's queue, so
+// that it escalates like an SOS. Each waiting text, call or report is a part; the person or incident that they are
+// about is their matter. Package fusion/duty/queue decides when. A carrier has no unit and no group, so only
+// dispatchers see it.
 
-// MaxCarriedParts limits the parts that one command names.
-const MaxCarriedParts = 2000
-
-const CarrierDevice = "queue " // the matter's ID follows
+// Carrying raises the carrier of a matter, or adds to it.
+type Carrying struct {
+	Matter   fusion.ID   `json:"matter"`
+	Kind     Carried     `json:"kind"`
+	Parts    []fusion.ID `json:"parts"` // the texts, calls and reports that no carrier has had yet
+	Since    Millis      `json:"since"` // when the first of them came
+	Text     string      `json:"text"`
+	Lat      *float64    `json:"lat,omitempty"`
+	Lon      *float64    `json:"lon,omitempty"`
+	Exercise string      `json:"exercise,omitempty"`
+}
 
 // Carried says what a carrier is about.
 type Carried string
@@ -27,40 +36,32 @@ const (
 // CarriedCodes gives each kind its number in an op. An SOS has 0.
 func CarriedCodes() []Carried { return []Carried{"", CarriedPlea, CarriedCasualties, CarriedUnread} }
 
-// Carrying raises the carrier of a matter, or adds to it.
-type Carrying struct {
-	Matter   fusion.ID   `json:"matter"`
-	Kind     Carried     `json:"kind"`
-	Parts    []fusion.ID `json:"parts"` // the texts, calls and reports that no carrier has had yet
-	Since    Millis      `json:"since"` // when the first of them came
-	Text     string      `json:"text"`
-	Lat      *float64    `json:"lat,omitempty"`
-	Lon      *float64    `json:"lon,omitempty"`
-	Exercise string      `json:"exercise,omitempty"`
-}
-
-// CarriedTidying deletes the marks of parts that no longer wait. The first one also notes when carrying began.
+// CarriedTidying forgets the carriers of parts that no longer wait. The first such command also notes when this site
+// began to raise carriers.
 type CarriedTidying struct {
 	Parts []fusion.ID `json:"parts,omitempty"`
 }
 
-func CarriedPartsKey() kv.Key  { return table.Carried.Named("p") } // part → its carrier
-func CarryingBeganKey() kv.Key { return table.Carried.Named("b") }
+// MaxCarriedParts limits the parts in one command.
+const MaxCarriedParts = 2000
+
+// CarrierDevice is the prefix of Alert.Device for a carrier. The matter's ID follows.
+const CarrierDevice = "queue "
 
 // Matter returns the matter that one of this site's own carriers is about. It is zero for any other alert.
 func (a Alert) Matter() fusion.ID {
 	if a.Carries == "" || !a.IsFrom(CarrierDevice) {
 		return fusion.ID{}
 	}
-	id, _ := fusion.ParseID(a.Device[len(CarrierDevice):]) // carry has written it
+	id, _ := fusion.ParseID(a.Device[len(CarrierDevice):]) // Apply has written a valid one
 	return id
 }
 
-// TakesMore reports whether an untaken carrier can take further parts. One for unread texts can't once it has gone
-// up, since the site above would take texts that it was never told of.
+// TakesMore reports whether further parts may be added to an untaken carrier. One for unread texts is closed to them
+// once a site above was asked, since that site would take over texts that it was never told of.
 func (a Alert) TakesMore() bool { return a.Carries != CarriedUnread || len(a.Calls) == 0 }
 
-// Carried returns what an op's alert carries. The kind of a later release counts as a plea.
+// Carried returns what an op's alert carries. An unknown kind, from a later release, counts as a plea.
 func (x AlertOp) Carried() Carried {
 	if codes := CarriedCodes(); int(x.Carries) < len(codes) {
 		return codes[x.Carries]
@@ -85,3 +86,6 @@ func (v *View) CarryingBegan() (Millis, error) {
 	at, _, err := kv.Find[Millis](v.r, CarryingBeganKey())
 	return at, err
 }
+
+func CarriedPartsKey() kv.Key  { return table.Carried.Named("p") } // part → its carrier
+func CarryingBeganKey() kv.Key { return table.Carried.Named("b") }

@@ -52,6 +52,8 @@ func (v *View) Climbs() ([]Climb, error) {
 	})
 }
 
+// isLeftToParent reports whether further escalation is left to the parent: it gets the alert over a thin link, and
+// every site above it is reached only over that same link.
 func isLeftToParent(r kv.Source, a Alert) bool {
 	self, _ := kv.Get[Site](r, table.Site.Key())
 	above, next := SitesAbove(r, self.Number), RoutesOf(r).Next
@@ -147,7 +149,7 @@ func SitesAbove(r kv.Source, s fusion.Site) (out []fusion.Site) {
 	return out
 }
 
-// CallsInvolve reports whether a site has asked for an alert to be taken, or was asked.
+// CallsInvolve reports whether a site has asked another to take the alert, or was asked to.
 func (a Alert) CallsInvolve(s fusion.Site) bool {
 	return slices.ContainsFunc(a.Calls, func(x AlertCall) bool { return x.From == s || x.To == s })
 }

@@ -16,6 +16,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// This file has the drawings on the map: their shapes and checks, then their stored versions, and which other sites get
+// them. See "Annotations" in DESIGN.md.
+
 // Annotation (标绘) is a point, a line, an arrow or an area that every console shows on its map.
 type Annotation struct {
 	ID fusion.ID `json:"id" cbor:"10,keyasint"` // chosen by the client
@@ -28,49 +31,6 @@ type Annotation struct {
 	// Only lists its author, and the groups and people to whom a TAK app has sent it. Besides the duty room only they
 	// see it, and it stays at this site. Empty: it is for everybody.
 	Only []fusion.Number `json:"only,omitempty" cbor:"15,keyasint,omitempty"`
-}
-
-// IsForAll is false for an annotation that only its addressees and the duty room may see.
-func (a Annotation) IsForAll() bool { return len(a.Only) == 0 }
-
-// HidesFromSome reports whether somebody who saw an earlier version may not see this one.
-func (a Annotation) HidesFromSome(old Annotation) bool {
-	return old.Shown() && !a.IsForAll() && (old.IsForAll() || len(Without(old.Only, a.Only...)) > 0)
-}
-
-// AnnotationChange makes an annotation, or replaces its shape.
-type AnnotationChange struct {
-	ID    fusion.ID       `json:"id"`
-	Shape AnnotationShape `json:"shape"`
-	Real  bool            `json:"real,omitempty"` // a new one is no part of the present exercise
-}
-
-// Shown is false for a deleted annotation, which has no shape.
-func (a Annotation) Shown() bool { return len(a.Points) > 0 }
-
-func ErrNoAnnotation(id fusion.ID) error {
-	return refuse.Missing("annotation_unknown", "no annotation %s", id)
-}
-
-// Annotations lists the annotations of all sites, by ID.
-func (v *View) Annotations() ([]Annotation, error) {
-	stored, err := all[StoredAnnotation](v, AnnotationsKey())
-	list := []Annotation{}
-	for _, x := range stored {
-		if a := x.Latest.Annotation; a.Shown() {
-			list = append(list, a)
-		}
-	}
-	return list, err
-}
-
-// Annotation returns an annotation.
-func (v *View) Annotation(id fusion.ID) (Annotation, error) {
-	stored, _, err := kv.Find[StoredAnnotation](v.r, AnnotationKey(id))
-	if err == nil && !stored.Latest.Annotation.Shown() {
-		return Annotation{}, ErrNoAnnotation(id)
-	}
-	return stored.Latest.Annotation, err
 }
 
 // AnnotationShape is the part of an annotation that its author chooses. It travels between sites as it is.
@@ -98,6 +58,54 @@ const (
 	MaxAnnotationPoints = 500
 	MaxAnnotationText   = 100 // characters
 )
+
+// MaxAnnotations limits this site's own annotations, since every console loads all. Those of all other sites together
+// have the same limit again, so that no neighbour can keep our dispatchers from drawing.
+const MaxAnnotations = 2000
+
+// IsForAll is false for an annotation that only its addressees and the duty room may see.
+func (a Annotation) IsForAll() bool { return len(a.Only) == 0 }
+
+// HidesFromSome reports whether somebody who saw an earlier version may not see this one.
+func (a Annotation) HidesFromSome(old Annotation) bool {
+	return old.Shown() && !a.IsForAll() && (old.IsForAll() || len(Without(old.Only, a.Only...)) > 0)
+}
+
+// AnnotationChange makes an annotation, or replaces its shape.
+type AnnotationChange struct {
+	ID    fusion.ID       `json:"id"`
+	Shape AnnotationShape `json:"shape"`
+	Real  bool            `json:"real,omitempty"` // a new one is no part of the present exercise
+}
+
+// Shown is false for a deleted annotation, which has no shape.
+func (a Annotation) Shown() bool { return len(a.Points) > 0 }
+
+// ErrNoAnnotation is the refusal for an unknown or deleted annotation.
+func ErrNoAnnotation(id fusion.ID) error {
+	return refuse.Missing("annotation_unknown", "no annotation %s", id)
+}
+
+// Annotations lists the annotations of all sites, by ID.
+func (v *View) Annotations() ([]Annotation, error) {
+	stored, err := all[StoredAnnotation](v, AnnotationsKey())
+	list := []Annotation{}
+	for _, x := range stored {
+		if a := x.Latest.Annotation; a.Shown() {
+			list = append(list, a)
+		}
+	}
+	return list, err
+}
+
+// Annotation returns an annotation.
+func (v *View) Annotation(id fusion.ID) (Annotation, error) {
+	stored, _, err := kv.Find[StoredAnnotation](v.r, AnnotationKey(id))
+	if err == nil && !stored.Latest.Annotation.Shown() {
+		return Annotation{}, ErrNoAnnotation(id)
+	}
+	return stored.Latest.Annotation, err
+}
 
 // AboutIncident returns the About of an incident's pin.
 func AboutIncident(id fusion.ID) string { return "incident:" + id.String() }
@@ -163,9 +171,33 @@ func (s AnnotationShape) Incident() (id fusion.ID, pinned bool) {
 	return id, pinned
 }
 
-func AnnotationRef(id fusion.ID) string { return "annotation " + id.String() }
+// StoredAnnotation is an annotation, maybe a deleted one, with the sites that must learn of its changes.
+type StoredAnnotation struct {
+	Latest   AnnotationVersion `cbor:"1,keyasint"`
+	Up       bool              `cbor:"2,keyasint,omitempty"` // it goes to the site above
+	Down     bool              `cbor:"3,keyasint,omitempty"` // it goes to the sites below
+	Sharers  []fusion.Site     `cbor:"4,keyasint,omitempty"` // the sites that it was sent to, or came from
+	Full     []fusion.Site     `cbor:"5,keyasint,omitempty"` // those of them that had no room for it
+	Adopted  Millis            `cbor:"6,keyasint"`           // when this site got Latest
+	MadeHere bool              `cbor:"7,keyasint,omitempty"` // Latest or an earlier version names this site
+	WasZone  bool              `cbor:"8,keyasint,omitempty"` // an earlier version was a danger zone
+	Sketched []fusion.Site     `cbor:"9,keyasint,omitempty"` // the sites that were sent a sketch of Latest
+}
 
-func AnnotationCursorsKey() kv.Key { return table.Annotation.Named("c") }
+func (s StoredAnnotation) ID() fusion.ID { return s.Latest.Annotation.ID }
+
+// AnnotationVersion is an annotation after one change. All sites keep the greatest version.
+type AnnotationVersion struct {
+	Annotation Annotation `cbor:"1,keyasint"`
+	// Order is the time of the change, but greater than that of the replaced version, whatever the clocks say.
+	Order   Millis    `cbor:"2,keyasint"`
+	Command fusion.ID `cbor:"3,keyasint"` // decides between equal times
+}
+
+// Compare orders versions. The greater one wins.
+func (v AnnotationVersion) Compare(other AnnotationVersion) int {
+	return cmp.Or(cmp.Compare(v.Order, other.Order), bytes.Compare(v.Command[:], other.Command[:]))
+}
 
 // IsFor reports whether we send an annotation to a peer.
 func (s StoredAnnotation) IsFor(p Peer, self, parent fusion.Site) bool {
@@ -242,6 +274,7 @@ func (v *View) AnnotationSites(id fusion.ID) ([]AnnotationSite, error) {
 	})
 }
 
+// whyMissingAt returns AnnotationSite.Why, or "" if the site has our version.
 func (s StoredAnnotation) whyMissingAt(r kv.Source, site fusion.Site) string {
 	switch {
 	case !ShowsAnnotations(r, site):
@@ -257,36 +290,11 @@ func (s StoredAnnotation) whyMissingAt(r kv.Source, site fusion.Site) string {
 	return ""
 }
 
-// Every console loads all annotations. These limits apply to this site's own, and once more to those of all
-// other sites together, so that no neighbour can keep our dispatchers from drawing.
-const MaxAnnotations = 2000
-
-// AnnotationVersion is an annotation after one change. All sites keep the greatest version.
-type AnnotationVersion struct {
-	Annotation Annotation `cbor:"1,keyasint"`
-	// Order is the time of the change, but greater than that of the replaced version, whatever the clocks say.
-	Order   Millis    `cbor:"2,keyasint"`
-	Command fusion.ID `cbor:"3,keyasint"` // decides between equal times
-}
-
-func (v AnnotationVersion) Compare(other AnnotationVersion) int {
-	return cmp.Or(cmp.Compare(v.Order, other.Order), bytes.Compare(v.Command[:], other.Command[:]))
-}
-
-// StoredAnnotation is an annotation, maybe a deleted one, with the sites that must learn of its changes.
-type StoredAnnotation struct {
-	Latest   AnnotationVersion `cbor:"1,keyasint"`
-	Up       bool              `cbor:"2,keyasint,omitempty"` // it goes to the site above
-	Down     bool              `cbor:"3,keyasint,omitempty"` // it goes to the sites below
-	Sharers  []fusion.Site     `cbor:"4,keyasint,omitempty"` // the sites that it was sent to, or came from
-	Full     []fusion.Site     `cbor:"5,keyasint,omitempty"` // those of them that had no room for it
-	Adopted  Millis            `cbor:"6,keyasint"`           // when this site got Latest
-	MadeHere bool              `cbor:"7,keyasint,omitempty"` // Latest or an earlier version names this site
-	WasZone  bool              `cbor:"8,keyasint,omitempty"` // an earlier version was a danger zone
-	Sketched []fusion.Site     `cbor:"9,keyasint,omitempty"` // the sites that were sent a sketch of Latest
-}
-
 func AnnotationsKey() kv.Key            { return table.Annotation.Named("a") }
 func AnnotationKey(id fusion.ID) kv.Key { return AnnotationsKey().ID(id) }
 
-func (s StoredAnnotation) ID() fusion.ID { return s.Latest.Annotation.ID }
+// AnnotationRef names an annotation in the ledger, as what an op is about.
+func AnnotationRef(id fusion.ID) string { return "annotation " + id.String() }
+
+// AnnotationCursorsKey is followed by a site that is being sent all annotations, and holds the next ID to send.
+func AnnotationCursorsKey() kv.Key { return table.Annotation.Named("c") }

@@ -14,8 +14,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// MaxMoved limits the number of moved people in one answer.
-const MaxMoved = 99_999
+// A recipient of a warning or a call list can say three things: whether they are at their post, how many people they
+// have moved to safety, and whether they need help. This file has these answers, and adds them up by administrative
+// division. A message here is one notice of a warning: its issue, or an update.
 
 // Answers are what a recipient has said beyond "received" (反馈). Each is the latest of its kind.
 type Answers struct {
@@ -44,6 +45,9 @@ type Statement struct {
 	Help   *bool `json:"help,omitempty"`    // the person needs help
 }
 
+// MaxMoved limits the number of moved people in one answer.
+const MaxMoved = 99_999
+
 // Empty reports whether the statement has no answer.
 func (s Statement) Empty() bool { return s.AtPost == nil && s.Moved == nil && s.Help == nil }
 
@@ -58,7 +62,7 @@ func (s Statement) Check() error {
 	return nil
 }
 
-// Answers gives each part of the statement the time and the means of origin.
+// Answers turns the statement into answers, each with the time, means and version of origin.
 func (s Statement) Answers(origin Answer) Answers {
 	yesOrNo := func(said *bool) Answer {
 		if said == nil {
@@ -90,7 +94,7 @@ func (x Answers) With(other Answers) Answers {
 	return x
 }
 
-// Chinese words the answers for a record, such as 已到岗，已转移 35 人，需要支援. It is empty if there are none.
+// Chinese puts the answers into Chinese words, such as 已到岗，已转移 35 人，需要支援. It is empty if there are none.
 func (x Answers) Chinese() string {
 	moved := fmt.Sprintf("已转移 %d 人", x.Moved.Value)
 	if x.Moved.Whole {
@@ -119,7 +123,7 @@ type Answering struct {
 	Unit   fusion.Number `json:"unit"`
 	Said   Statement     `json:"said"`
 	Means  Medium        `json:"means"`
-	Age    Millis        `json:"age,omitempty"` // how long it has waited on a page
+	Age    Millis        `json:"age,omitempty"` // how long it has waited in the client
 }
 
 // TakesAnswers reports whether the recipients of such a notice have answers.

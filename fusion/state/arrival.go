@@ -45,7 +45,7 @@ const (
 	ArrivalClosed ArrivalState = "closed" // nothing remains to do
 )
 
-// After reports whether an arrival may move to this state from another one. Every state is after none.
+// After reports whether an arrival may move to this state from another one. Every state comes after the empty one.
 func (s ArrivalState) After(other ArrivalState) bool {
 	order := []ArrivalState{ArrivalFolded, ArrivalShown, ArrivalHeld, ArrivalClosed}
 	return slices.Index(order, s) > slices.Index(order, other)
@@ -78,15 +78,12 @@ func (a WarningArrival) Notice() Notice {
 		Notes: a.Notes, Intake: a.Intake}
 }
 
-func ArrivalKey(id fusion.ID) kv.Key     { return table.Arrival.Named("a").ID(id) }
-func ArrivalIndex(s ArrivalState) kv.Key { return table.Arrival.Named(string(s)) }
-
 // Arrival returns a warning that was set aside.
 func (v *View) Arrival(id fusion.ID) (WarningArrival, error) {
 	return one[WarningArrival](v, ArrivalKey(id), "notice_unknown", "received warning")
 }
 
-// Arrivals lists the arrivals in a state, the newest first. If before isn't zero, the list continues behind it.
+// Arrivals lists the arrivals in a state, the newest first. If before isn't zero, the list continues after it.
 func (v *View) Arrivals(s ArrivalState, before fusion.ID, limit int) ([]WarningArrival, error) {
 	at := func(a WarningArrival) Millis { return a.At }
 	return newest(v, ArrivalIndex(s), span{before: before, limit: limit}, v.Arrival, at, nil)
@@ -105,6 +102,10 @@ type ArrivalClosing struct {
 	Why ArrivalReason `json:"why"`
 }
 
+// Decided returns the refusal for an arrival that is closed already.
 func (a WarningArrival) Decided() error {
 	return fusion.E(fusion.Conflict, "arrival_decided", "this warning is closed already: %s", a.Why)
 }
+
+func ArrivalKey(id fusion.ID) kv.Key     { return table.Arrival.Named("a").ID(id) }
+func ArrivalIndex(s ArrivalState) kv.Key { return table.Arrival.Named(string(s)) }

@@ -11,6 +11,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// This file hashes and searches the audit log, in which each entry includes the hash of the previous one. Entries are
+// only roughly in order of time: a node that was cut off adds its own later. Searches allow for these late entries.
+
 // AuditAlg names the hash algorithm of the audit chain. Another one, such as SM3, would get its own name.
 const AuditAlg = "sha256"
 
@@ -69,11 +72,10 @@ func (v *View) FindAudit(f AuditFilter) (found []Audit, next uint64, err error) 
 	return found, next, err
 }
 
-// auditSkew is how much older an entry may be than the entries before it: a node that was cut off adds its
-// own later.
+// auditSkew is how much older an entry may be than the entries before it: 31 days.
 const auditSkew = Millis(31 * 24 * 60 * 60 * 1000)
 
-// maxLateEntries is how many such late entries may follow one another.
+// maxLateEntries is how many late entries may follow one another.
 const maxLateEntries = 8192
 
 // AuditBetween visits the entries with a time in [from, to), in the order of the log, until visit returns an
@@ -89,8 +91,8 @@ func (v *View) AuditBetween(from, to Millis, visit func(Audit) error) error {
 	})
 }
 
-// auditSince returns the sequence number of the first entry that isn't older than from. The binary search may
-// end behind late entries, so the entries before its result are checked too.
+// auditSince returns the sequence number of the first entry that isn't older than from. The binary search may end after
+// late entries, so the entries before its result are checked too.
 func auditSince(r kv.Source, from Millis) uint64 {
 	n, _ := kv.Get[Counters](r, table.Counters.Key())
 	oldest := max(n.Oldest, 1)

@@ -9,9 +9,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// MaxMapFiles limits the uploaded base maps, and separately the kept areas.
-const MaxMapFiles = 64
-
 // MapFile is a file of tiles that every node keeps: a base map (底图), or a kept area of a tile server.
 type MapFile struct {
 	ID      fusion.ID  `json:"id"`
@@ -22,6 +19,9 @@ type MapFile struct {
 	By      string     `json:"by"`                // the user who added it
 	At      Millis     `json:"at"`                // when it was added
 }
+
+// MaxMapFiles limits the uploaded base maps, and separately the kept areas.
+const MaxMapFiles = 64
 
 // MapLabel is what an administrator says about a base map.
 type MapLabel struct {

@@ -13,10 +13,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-const (
-	MaxBulletinItems = 12
-	maxBulletinText  = 48 // octets of a name or a place
-)
+// A site tells its parent which of its own warnings and emergency responses (running plans) are in force, in a
+// bulletin. This file builds our bulletin, and lists those of our children.
 
 // Bulletin lists a site's own warnings and response levels that are in force. Each replaces the last one.
 type Bulletin struct {
@@ -34,6 +32,11 @@ type BulletinItem struct {
 	Ends   Millis         `json:"ends,omitempty" cbor:"6,keyasint,omitempty"`  // when it ends
 }
 
+const (
+	MaxBulletinItems = 12
+	maxBulletinText  = 48 // octets of a name or a place
+)
+
 // SiteBulletin is the last bulletin of a site below.
 type SiteBulletin struct {
 	Site    fusion.Site    `json:"site"`            // the site's number
@@ -44,8 +47,7 @@ type SiteBulletin struct {
 	Op      Described      `json:"-" cbor:"op"`
 }
 
-func SiteBulletinsKey() kv.Key { return table.Bulletin.Named("s") } // site → SiteBulletin
-
+// GoesOnAs reports whether an item of the next bulletin is the same warning or response, whatever its times.
 func (x BulletinItem) GoesOnAs(next BulletinItem) bool {
 	return x.Name == next.Name && x.Colour == next.Colour && x.Level == next.Level && x.Place == next.Place
 }
@@ -67,8 +69,6 @@ type SentBulletin struct {
 	To          fusion.Site `cbor:"2,keyasint"` // 0: it must be sent again
 	Incarnation uint64      `cbor:"3,keyasint"` // ours
 }
-
-func SentBulletinKey() kv.Key { return table.Bulletin.Named("o") }
 
 // DueBulletin returns the bulletin that the parent site lacks, or nil.
 func (v *View) DueBulletin() (*Bulletin, error) {
@@ -118,6 +118,7 @@ func (v *View) ownBulletin(r kv.Source, self fusion.Site) Bulletin {
 // rank is 1 for red and level I, and 4 for blue and level IV.
 func (x BulletinItem) rank() uint8 { return max(x.Level, uint8(x.Colour)) }
 
+// bulletinItem describes a warning by its gravest part.
 func (n Notice) bulletinItem() BulletinItem {
 	worst := slices.IndexFunc(n.Warning.Parts, func(p warning.Part) bool { return p.Colour == n.Colour && !p.AllClear })
 	p := n.Part(worst)
@@ -132,3 +133,7 @@ func (n Notice) bulletinItem() BulletinItem {
 func bulletinText(s string) string {
 	return fusion.Shorten(strings.Join(strings.FieldsFunc(s, IsControl), " "), maxBulletinText)
 }
+
+func SiteBulletinsKey() kv.Key { return table.Bulletin.Named("s") } // site → SiteBulletin
+
+func SentBulletinKey() kv.Key { return table.Bulletin.Named("o") }

@@ -11,6 +11,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/refuse"
 )
 
+// This file tracks how a burst (see model.go) reaches other sites. A site hears it live and records it itself, or
+// fetches the recording late. Over a thin link it first gets a sketch, a copy at a very low bit rate.
+
 // Fuller reports whether one recording of a burst is more complete than another. The order is total, so all
 // nodes choose the same.
 func (b Burst) Fuller(than Burst) bool {
@@ -18,7 +21,19 @@ func (b Burst) Fuller(than Burst) bool {
 		cmp.Compare(b.Size, than.Size), cmp.Compare(b.File, than.File)) > 0
 }
 
-// HeardOp tells the site of a burst how this site has got it.
+// OnItsWay reports whether the recording of a burst hasn't arrived from another site yet.
+func (b Burst) OnItsWay() bool { return b.Late && b.Arrived == 0 }
+
+// Covers reports whether b is our own recording, and as complete as the one that the burst's site announced.
+func (b Burst) Covers(announced Burst) bool {
+	return !b.Late && b.Heard >= announced.Heard-maxMissingMillis
+}
+
+// maxMissingMillis is how much a recording may lack and still count as complete, so that the burst was heard
+// live.
+const maxMissingMillis = 400
+
+// HeardOp tells the site where a burst was spoken whether and how it was heard here.
 type HeardOp struct {
 	Burst fusion.ID     `cbor:"1,keyasint"`
 	State CarriageState `cbor:"2,keyasint"`
@@ -32,19 +47,7 @@ const (
 	NotToHear CarriageState = "gone" // it asked for ours, which we no longer have
 )
 
-// maxMissingMillis is how much a recording may lack and still count as complete, so that the burst was heard
-// live.
-const maxMissingMillis = 400
-
-// OnItsWay reports whether the recording of a burst hasn't arrived from another site yet.
-func (b Burst) OnItsWay() bool { return b.Late && b.Arrived == 0 }
-
-// Covers reports whether b is our own recording, and as complete as the one that the burst's site announced.
-func (b Burst) Covers(announced Burst) bool {
-	return !b.Late && b.Heard >= announced.Heard-maxMissingMillis
-}
-
-// Final reports whether the state can no longer change through anything that a link brings.
+// Final reports whether the state of a burst's carriage is its last: no later report changes it.
 func (s CarriageState) Final() bool { return s == HeardLive || s == HeardLate || s == NotToHear }
 
 // Sketch sends a burst of ours in a very low-rate codec (低码率话音) to a site that only a thin bearer reaches.
@@ -90,6 +93,7 @@ func SketchIn(content op.Content) (name string, data []byte, ok bool) {
 	return SketchName(x.Data), x.Data, true
 }
 
+// CheckSketch refuses data that isn't a Codec2 recording, or is too large.
 func CheckSketch(data []byte) error {
 	if len(data) <= len(sketchMagic) || len(data) > maxSketch || string(data[:len(sketchMagic)]) != sketchMagic {
 		return refuse.Bad("bad_sketch", "a sketch is a recording in Codec2 of at most %d octets", maxSketch)
@@ -97,5 +101,5 @@ func CheckSketch(data []byte) error {
 	return nil
 }
 
-// MayHoldSketch is a quick test for letters without a sketch, since thousands may come at once.
+// MayHoldSketch is false if a letter surely has no sketch. It spares decoding, since thousands may come at once.
 func MayHoldSketch(letter []byte) bool { return bytes.Contains(letter, []byte(sketchMagic)) }

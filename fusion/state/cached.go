@@ -13,7 +13,8 @@ type Cached[T any] struct {
 	first, last uint64 // the events between which the value holds
 }
 
-// Get returns what read would, if only events of the given types change that. Callers share the result.
+// Get returns the result of read, and calls it again only after an event of one of the types. The caller must list all
+// types that can change the result. Callers share the result.
 func (c *Cached[T]) Get(v *View, read func(*View) (T, error), types ...string) (value T, err error) {
 	now, err := v.LastEvent()
 	if err != nil {
@@ -29,7 +30,8 @@ func (c *Cached[T]) Get(v *View, read func(*View) (T, error), types ...string) (
 	return value, err
 }
 
-// lacksEvents reports whether surely none of the events after one and up to the last has any of the types.
+// lacksEvents reports whether the events in (after, last] include none of the types. It is false in doubt: if there are
+// too many to read, or some were deleted.
 func (v *View) lacksEvents(after, last uint64, types []string) bool {
 	if last-after > MaxLimit {
 		return false

@@ -12,6 +12,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
+// The call policy says when the recipients of a warning or a call list are telephoned, and how often: see CallRule.
+
 // CallPolicy has a site's rules for calls (叫应规则).
 type CallPolicy struct {
 	Edited   bool          `json:"edited"`   // false: the configuration's rules apply
@@ -26,11 +28,6 @@ type WarningRule struct {
 	Colours []warning.Colour `json:"colours"`          // the levels of warnings that it is for
 	Duties  []string         `json:"duties,omitempty"` // words in a person's duty; "*": any duty; empty: everybody
 }
-
-func CallPolicyKey() kv.Key { return table.Roster.Named("c") }
-
-// KeptPolicyKey holds the policy with which a notice began, once the site's has changed.
-func KeptPolicyKey(notice fusion.ID) kv.Key { return ListKey(notice, "Policy") }
 
 // String describes the rules for the audit.
 func (p CallPolicy) String() string {
@@ -60,3 +57,8 @@ func (v *View) CallPolicy(notice fusion.ID) (CallPolicy, error) {
 	}
 	return p, err
 }
+
+func CallPolicyKey() kv.Key { return table.Roster.Named("c") }
+
+// KeptPolicyKey holds the policy with which a notice began. It is written only when the site's policy changes.
+func KeptPolicyKey(notice fusion.ID) kv.Key { return ListKey(notice, "Policy") }

@@ -11,22 +11,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// CarriageState is how far a message has come on its way to a site.
-type CarriageState string
-
-// The states of carriage.
-const (
-	Waiting CarriageState = "waiting" // here, for a link or an acknowledgement
-	Arrived CarriageState = "arrived" // it is in the other site's record
-	// Unreadable means that the site has it, but its release may not show so long a text.
-	Unreadable   CarriageState = "unshown"
-	ExpiredThere CarriageState = "expired" // its lifetime ended first
-	GivenUp      CarriageState = "evicted" // the store was full
-	RefusedThere CarriageState = "refused" // the site no longer has its recipient or its group
-	// NotEnrolled is never stored: the site shares the group, but this one hasn't enrolled it and so sends nothing.
-	NotEnrolled CarriageState = "not_enrolled"
-)
-
 // Carriage is how far a message or a burst has come on its way to one site.
 type Carriage struct {
 	Message fusion.ID     `json:"message"` // the ID of the message or the burst
@@ -44,6 +28,23 @@ type Carriage struct {
 	Of      int  `json:"of,omitempty"`      // with Wide: all sites
 }
 
+// CarriageState is how far a message has come on its way to a site.
+type CarriageState string
+
+// The states of carriage.
+const (
+	Waiting CarriageState = "waiting" // here, for a link or an acknowledgement
+	Arrived CarriageState = "arrived" // it is in the other site's record
+	// Unreadable means that the site has it, but its release may not show so long a text.
+	Unreadable   CarriageState = "unshown"
+	ExpiredThere CarriageState = "expired" // its lifetime ended first
+	GivenUp      CarriageState = "evicted" // the store was full
+	RefusedThere CarriageState = "refused" // the site no longer has its recipient or its group
+	// NotEnrolled is never stored: the site shares the group, but this one hasn't enrolled it and so sends nothing.
+	NotEnrolled CarriageState = "not_enrolled"
+)
+
+// StateOfFate converts the ledger's account of an op to the carriage of its message.
 func StateOfFate(how ledger.Fate) CarriageState {
 	return [...]CarriageState{
 		ledger.Waiting: Waiting, ledger.Arrived: Arrived, ledger.Expired: ExpiredThere, ledger.Evicted: GivenUp,
@@ -65,7 +66,8 @@ func (v *View) Carriages(message fusion.ID) ([]Carriage, error) {
 	return list, cmp.Or(err, wideErr)
 }
 
-// WideCarriage stands for the Carriages of a message to very many sites. A site's own Carriage goes before it.
+// WideCarriage stands for the Carriages of a message to very many sites. A Carriage stored for a single site overrides
+// it.
 type WideCarriage struct {
 	Sites [ledger.Evicted + 1]tree.Set `cbor:"1,keyasint"` // by ledger.Fate
 	At    [ledger.Evicted + 1]Millis   `cbor:"2,keyasint"` // when the last of them met that fate
@@ -84,6 +86,7 @@ func (w *WideCarriage) stateAt(s fusion.Site, fate ledger.Fate) CarriageState {
 	return StateOfFate(fate)
 }
 
+// WideCarriages expands a message's WideCarriage to one Carriage for each wanted site.
 func WideCarriages(r kv.Source, message fusion.ID, wanted func(fusion.Site) bool) (list []Carriage) {
 	w, _ := kv.Get[WideCarriage](r, table.WideCarriage.OfID(message))
 	for fate, sites := range w.Sites {

@@ -1,6 +1,8 @@
 package state
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -9,6 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/refuse"
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
+
+// This file has the limits, and the checks of names and texts, that many commands share.
 
 // Limits of what a command may carry, in octets unless noted otherwise.
 const (
@@ -19,8 +23,8 @@ const (
 	MaxRecipients    = 64     // entries in Message.To
 	MaxFiles         = 16     // attachments of a message
 	MaxFileSize      = 50 << 20
-	MaxPatched       = 32 // groups in a patch
-	MaxPeaks         = 64
+	MaxPatched       = 32              // groups in a patch
+	MaxPeaks         = 64              // values in the waveform of a burst
 	MaxLifetime      = 366 * 24 * 3600 // seconds
 )
 
@@ -40,6 +44,7 @@ func CheckLabel(what, s string) error {
 	return nil
 }
 
+// Printable reports whether s is UTF-8 of at most limit octets, without control characters.
 func Printable(s string, limit int) bool {
 	if len(s) > limit || !utf8.ValidString(s) {
 		return false
@@ -55,6 +60,7 @@ func CheckText(s string) error {
 	return CheckCharacters(s)
 }
 
+// CheckCharacters refuses control characters other than line breaks and tabs.
 func CheckCharacters(s string) error {
 	if strings.ContainsFunc(s, func(r rune) bool { return IsControl(r) && r != '\n' && r != '\r' && r != '\t' }) {
 		return refuse.Bad("bad_text", "the text holds control characters")
@@ -64,6 +70,9 @@ func CheckCharacters(s string) error {
 
 // IsControl reports whether r is a control character of C0 or C1.
 func IsControl(r rune) bool { return r < 0x20 || (r >= 0x7F && r < 0xA0) }
+
+// Blank reports whether a text is empty or only white space.
+func Blank(s string) bool { return strings.TrimSpace(s) == "" }
 
 // CheckLogin accepts a log-in or SIP user name: 1 to 64 octets of a–z, 0–9, dot, dash, underscore and Chinese
 // characters. It uses no Unicode table: those differ between versions of Go, and so between nodes.
@@ -98,4 +107,13 @@ func KindOf(r kv.Source, n fusion.Number) string {
 		return "unit"
 	}
 	return ""
+}
+
+// Without returns a list without some of its items.
+func Without[T cmp.Ordered](all []T, excluded ...T) []T {
+	sorted := slices.Sorted(slices.Values(excluded))
+	return slices.DeleteFunc(slices.Clone(all), func(s T) bool {
+		_, found := slices.BinarySearch(sorted, s)
+		return found
+	})
 }

@@ -11,17 +11,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-func HeldCircularsKey() kv.Key { return table.Circular.Named("h") } // ID → HeldCircular
-func ReroutingKey() kv.Key     { return table.Circular.Named("r") } // the next ID to route anew
-func CircularAcksKey() kv.Key  { return table.Circular.Named("t") } // site, ID → circularAck that is to go there
-func RepetitionsKey() kv.Key   { return table.Circular.Named("a") } // ID → repetition
-
-// CircularsAboutKey is followed by the IDs of our own circulars about a subject.
-func CircularsAboutKey(about string) kv.Key {
-	return table.Circular.Named("s").Text(about).Text("\x00")
-}
-
-func ParcelRef(id fusion.ID) string { return "parcel " + id.String() }
+// A circular is one signed op for many sites of the tree. Each site on the way holds it, and passes it to its
+// neighbours as a parcel; a branch lists the sites to be reached through one neighbour. This file has the held
+// circulars and their queries. The files apply/circular*.go send and repeat them.
 
 // HeldCircular is a circular that this site has written or passes on, while sites still lack it.
 type HeldCircular struct {
@@ -44,51 +36,6 @@ type HeldCircular struct {
 	Copied  tree.Set     `cbor:"16,keyasint,omitempty"` // the neighbours for which copyForSticks has written it
 }
 
-// Pending returns the sites that aren't known to have the circular.
-func (h *HeldCircular) Pending() (sites tree.Set) {
-	for _, b := range h.Branches {
-		sites = sites.Or(b.For)
-	}
-	return sites
-}
-
-func (h *HeldCircular) Drop(sites tree.Set) {
-	for i := range h.Branches {
-		h.Branches[i].For = h.Branches[i].For.Minus(sites)
-	}
-	h.Branches = slices.DeleteFunc(h.Branches, func(b op.Branch) bool { return b.For.Empty() })
-}
-
-func HeldOf(r kv.Source, id fusion.ID) (*HeldCircular, bool) {
-	h, there := kv.Get[HeldCircular](r, HeldCircularsKey().ID(id))
-	return &h, there
-}
-
-const LastRepeat = Millis(24 * 3600_000)
-
-// DueCirculars lists those that are to be looked at, also if a wrong clock has put that off.
-func DueCirculars(r kv.Source, now Millis, limit int) []kv.Key {
-	due := kv.Until(r, table.CircularDue, int64(now), limit, nil)
-	kv.Scan(r, table.CircularDue.Key(), table.CircularDue.Key().Time(int64(now+2*LastRepeat)), kv.Ascending, func(k kv.Key, _ []byte) bool {
-		due = append(due, slices.Clone(k))
-		return len(due) < limit
-	})
-	return due
-}
-
-// CircularsDue reports whether a RelayTaking without letters would find a circular to look at or to send.
-func (v *View) CircularsDue(now Millis) (bool, error) {
-	return kv.Ask(v.r, func(r kv.Source) bool { return len(DueCirculars(r, now, 1))+len(OverdueEchoes(r, now)) > 0 })
-}
-
-// treeWorkLeft reports whether continueTreeWork has anything to do, whatever the time.
-func treeWorkLeft(r kv.Source) bool {
-	return kv.Has(r, TreeKey()) && (kv.Has(r, ReroutingKey()) || kv.Any(r, CircularAcksKey()) || kv.Any(r, RepetitionsKey()) ||
-		kv.Any(r, ResharingKey()) || kv.Any(r, ReturnsKey()) || kv.Has(r, RedirectingKey()) ||
-		kv.Any(r, VoidingKey()) || kv.Any(r, FormerListsKey()) || kv.Has(r, UnaskedWarningsKey()) ||
-		len(NeighboursAwaitingStatements(r)) > 0)
-}
-
 // OwnCircular is what the author keeps beside a circular. The first three fields are those of ledger.Letter.
 type OwnCircular struct {
 	About   string    `cbor:"1,keyasint,omitempty"`
@@ -103,6 +50,57 @@ type OwnCircular struct {
 	Alone tree.Set `cbor:"8,keyasint,omitempty"`
 }
 
+// Pending returns the sites that aren't known to have the circular.
+func (h *HeldCircular) Pending() (sites tree.Set) {
+	for _, b := range h.Branches {
+		sites = sites.Or(b.For)
+	}
+	return sites
+}
+
+// Drop takes sites off the list of those that still lack the circular.
+func (h *HeldCircular) Drop(sites tree.Set) {
+	for i := range h.Branches {
+		h.Branches[i].For = h.Branches[i].For.Minus(sites)
+	}
+	h.Branches = slices.DeleteFunc(h.Branches, func(b op.Branch) bool { return b.For.Empty() })
+}
+
+// HeldOf returns a held circular, and whether there is one. The pointer is never nil.
+func HeldOf(r kv.Source, id fusion.ID) (*HeldCircular, bool) {
+	h, there := kv.Get[HeldCircular](r, HeldCircularsKey().ID(id))
+	return &h, there
+}
+
+// LastRepeat is the longest pause before a held circular is looked at again: a day.
+const LastRepeat = Millis(24 * 3600_000)
+
+// DueCirculars returns the keys in table.CircularDue whose time has come. It adds those that lie impossibly far ahead,
+// since a wrong clock has set them.
+func DueCirculars(r kv.Source, now Millis, limit int) []kv.Key {
+	due := kv.Until(r, table.CircularDue, int64(now), limit, nil)
+	kv.Scan(r, table.CircularDue.Key(), table.CircularDue.Key().Time(int64(now+2*LastRepeat)), kv.Ascending, func(k kv.Key, _ []byte) bool {
+		due = append(due, slices.Clone(k))
+		return len(due) < limit
+	})
+	return due
+}
+
+// CircularsDue reports whether there is timed work on circulars or on OverdueEchoes. An empty RelayTaking command does
+// it.
+func (v *View) CircularsDue(now Millis) (bool, error) {
+	return kv.Ask(v.r, func(r kv.Source) bool { return len(DueCirculars(r, now, 1))+len(OverdueEchoes(r, now)) > 0 })
+}
+
+// treeWorkLeft reports whether work on the tree is left for further commands: see continueTreeWork in package apply.
+func treeWorkLeft(r kv.Source) bool {
+	return kv.Has(r, TreeKey()) && (kv.Has(r, ReroutingKey()) || kv.Any(r, CircularAcksKey()) || kv.Any(r, RepetitionsKey()) ||
+		kv.Any(r, ResharingKey()) || kv.Any(r, ReturnsKey()) || kv.Has(r, RedirectingKey()) ||
+		kv.Any(r, VoidingKey()) || kv.Any(r, FormerListsKey()) || kv.Has(r, UnaskedWarningsKey()) ||
+		len(NeighboursAwaitingStatements(r)) > 0)
+}
+
+// OwnCircularsAbout lists our own held circulars about an object, which about names as in the ledger.
 func OwnCircularsAbout(r kv.Source, about string) (list []*HeldCircular) {
 	for _, k := range kv.Keys(r, CircularsAboutKey(about), kv.NoLimit) {
 		h, _ := HeldOf(r, k.LastID())
@@ -111,7 +109,7 @@ func OwnCircularsAbout(r kv.Source, about string) (list []*HeldCircular) {
 	return list
 }
 
-// AwaitingCircular returns the sites that haven't confirmed our circulars about a subject.
+// AwaitingCircular returns the sites that haven't confirmed our circulars about an object.
 func AwaitingCircular(r kv.Source, about string) (sites tree.Set) {
 	for _, h := range OwnCircularsAbout(r, about) {
 		if h.Own != nil {
@@ -121,12 +119,12 @@ func AwaitingCircular(r kv.Source, about string) (sites tree.Set) {
 	return sites
 }
 
-// Owes reports whether an op about a subject waits for a site's acknowledgement, in a stream or as a circular.
+// Owes reports whether an op about an object waits for a site's acknowledgement, sent directly or as a circular.
 func Owes(r kv.Source, to fusion.Site, about string) bool {
 	return ledger.Waits(r, to, about) || AwaitingCircular(r, about).Has(to)
 }
 
-// MemberRef is what a parcel waits for if its author isn't in our tree yet.
+// MemberRef begins the ErrWaits of a parcel whose author isn't in our tree yet. The site's number follows.
 const MemberRef = "member "
 
 // OpenParcel returns a parcel's circular, if its author has signed it.
@@ -168,3 +166,16 @@ func (v *View) OpInside(o *op.Op) (*op.Op, error) {
 		return nil
 	})
 }
+
+func HeldCircularsKey() kv.Key { return table.Circular.Named("h") } // ID → HeldCircular
+func ReroutingKey() kv.Key     { return table.Circular.Named("r") } // the next ID to route anew
+func CircularAcksKey() kv.Key  { return table.Circular.Named("t") } // site, ID → circularAck that is to go there
+func RepetitionsKey() kv.Key   { return table.Circular.Named("a") } // ID → repetition
+
+// CircularsAboutKey is followed by the IDs of our own circulars about an object.
+func CircularsAboutKey(about string) kv.Key {
+	return table.Circular.Named("s").Text(about).Text("\x00")
+}
+
+// ParcelRef names a circular's parcels in the ledger.
+func ParcelRef(id fusion.ID) string { return "parcel " + id.String() }

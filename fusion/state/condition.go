@@ -10,7 +10,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// Condition is how a site and its links are.
+// Each site reports its condition up the tree, together with those of the sites below it, so that a higher site sees
+// the health of its whole subtree. Conditions travel only over fast links.
+
+// Condition is a site's health: its release, its problems and its links.
 type Condition struct {
 	Release  string          `cbor:"1,keyasint,omitempty"`
 	Problems []string        `cbor:"2,keyasint,omitempty"` // the words of its status, such as on_battery
@@ -60,12 +63,6 @@ const (
 	MaxConditionWord = 32  // octets of a problem, a state or a bearer
 )
 
-func ConditionsKey() kv.Key     { return table.Condition.Named("s") } // site → SiteCondition
-func OwedConditionsKey() kv.Key { return table.Condition.Named("o") } // OwedConditions
-
-// IsDate reports whether a browser can show a time.
-func IsDate(t Millis) bool { return t >= 0 && t < 1<<47 }
-
 // Condition returns a site's last condition. It is zero if none has come.
 func (v *View) Condition(s fusion.Site) (SiteCondition, error) {
 	x, _, err := kv.Find[SiteCondition](v.r, ConditionsKey().Site(s))
@@ -95,8 +92,6 @@ type OwedConditions struct {
 	Sites       tree.Set    `cbor:"3,keyasint"`
 }
 
-const ConditionsRef = "conditions"
-
 // conditionsTarget returns the nearest site above that is our neighbour and is reached by fast links, or 0.
 // Routes lead only to members, so it is never an older release.
 func conditionsTarget(r kv.Source, self fusion.Site) fusion.Site {
@@ -109,14 +104,14 @@ func conditionsTarget(r kv.Source, self fusion.Site) fusion.Site {
 	return 0
 }
 
-// DueConditions returns what is owed, and whether an op can go now.
+// DueConditions returns the sites whose conditions we have yet to send up, and whether an op can go now.
 func DueConditions(r kv.Source) (owed OwedConditions, due bool) {
 	self, _ := kv.Get[Site](r, table.Site.Key())
 	to := conditionsTarget(r, self.Number)
 	if to == 0 || ledger.Waits(r, to, ConditionsRef) {
 		return owed, false
 	}
-	// The tree's news goes first, since the receiver drops the conditions of sites that it doesn't know.
+	// Changes of the tree go first, since the receiver drops the conditions of sites that it doesn't know.
 	owesNews := kv.Has(r, OwedStatementsKey().Site(to)) || ledger.Waits(r, to, TreeRef)
 	if owesNews && LinksOf(r, self.Number).Fast.Has(to) {
 		return owed, false
@@ -132,3 +127,12 @@ func DueConditions(r kv.Source) (owed OwedConditions, due bool) {
 func (v *View) ConditionsDue() (bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) bool { _, due := DueConditions(r); return due })
 }
+
+// IsDate reports whether a browser can show a time. 2^47 ms is about the year 6400.
+func IsDate(t Millis) bool { return t >= 0 && t < 1<<47 }
+
+func ConditionsKey() kv.Key     { return table.Condition.Named("s") } // site → SiteCondition
+func OwedConditionsKey() kv.Key { return table.Condition.Named("o") } // OwedConditions
+
+// ConditionsRef names the ops with conditions in the ledger.
+const ConditionsRef = "conditions"

@@ -11,6 +11,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// This file has conferences, their attendees and minutes, and the commands that change them. Several sites may act in
+// one conference, even while they are cut off from one another. So each on/off setting is a Mark with a time, and the
+// later one wins.
+
 // Conference (会商) takes place in a temporary group of its own. While it is held, the group is full-duplex:
 // everybody who speaks is heard.
 type Conference struct {
@@ -137,13 +141,6 @@ const (
 	maxSources   = 16
 )
 
-func AttendeeKey(conference fusion.ID, who string) kv.Key {
-	return table.Attendee.OfID(conference).Text(who)
-}
-
-// Several sites may act in one conference, even while they are cut off from one another. So each setting (a
-// Mark) has a time, and setMark keeps the later one.
-
 // Act is an action in a conference. Whether the user may do it is checked where the request comes in.
 type Act string
 
@@ -177,6 +174,7 @@ type ConferenceActing struct {
 	Site   fusion.Site `json:"site,omitempty"`
 }
 
+// Show adds a camera to those that everybody is shown, or removes it.
 func (x *Conference) Show(source fusion.ID, on bool) error {
 	x.Sources = slices.DeleteFunc(slices.Clone(x.Sources), func(s fusion.ID) bool { return s == source })
 	switch {
@@ -190,7 +188,7 @@ func (x *Conference) Show(source fusion.ID, on bool) error {
 	return nil
 }
 
-// SitesAway returns the error with which mayEnd refuses.
+// SitesAway returns the refusal to end another site's conference while some of its sites can't be reached.
 func SitesAway(x Conference) error {
 	return refuse.Conflict("sites_away", "%d of its sites are not heard, and the conference is that of site %d: leave it instead", len(x.Away), x.Group.Site())
 }
@@ -267,4 +265,8 @@ func (v *View) Attendees(conference fusion.ID) ([]Attendee, error) {
 // Minutes lists the minutes of a conference, in order.
 func (v *View) Minutes(conference fusion.ID) ([]Minute, error) {
 	return all[Minute](v, table.Minute.OfID(conference))
+}
+
+func AttendeeKey(conference fusion.ID, who string) kv.Key {
+	return table.Attendee.OfID(conference).Text(who)
 }

@@ -9,14 +9,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-const (
-	// ZoneDevice is the prefix of Alert.Device for a danger zone's alert. The zone's ID follows.
-	ZoneDevice = "zone "
-	// ZoneHeading begins each line of such an alert. Older sites go by this.
-	ZoneHeading = "【危险区】"
-	// MaxZoneVisits limits the people who are remembered in one zone.
-	MaxZoneVisits = 10_000
-)
+// A danger zone is an area on the map (an Annotation) that raises an alert when somebody's location is inside it. The
+// record remembers who has been reported in each zone.
 
 // ZoneVisits lists the people whom this site has reported in a danger zone, and who haven't left it.
 type ZoneVisits struct {
@@ -32,6 +26,15 @@ type ZoneVisit struct {
 	Vague   bool          `json:"vague,omitempty"`   // only a very inaccurate one was
 	Ordered Millis        `json:"ordered,omitempty"` // start of the last order after which they were reported
 }
+
+const (
+	// ZoneDevice is the prefix of Alert.Device for a danger zone's alert. The zone's ID follows.
+	ZoneDevice = "zone "
+	// ZoneHeading begins each line of such an alert. Older sites go by this.
+	ZoneHeading = "【危险区】"
+	// MaxZoneVisits limits the people who are remembered in one zone.
+	MaxZoneVisits = 10_000
+)
 
 // ZoneVisits returns the people who were reported in a danger zone.
 func (v *View) ZoneVisits(zone fusion.ID) (ZoneVisits, error) {
@@ -67,4 +70,5 @@ func (v *View) InAlertedZone(unit fusion.Number) (bool, error) {
 	return false, err
 }
 
+// ZoneSketchRef names a zone's sketch in the ledger. That is a simplified outline, for thin links.
 func ZoneSketchRef(id fusion.ID) string { return "sketch of " + AnnotationRef(id) }

@@ -9,26 +9,16 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// DisclosedKind is a kind of thing that a partner may be shown.
-type DisclosedKind string
-
-// The kinds that can be disclosed.
-const (
-	DisclosedIncident    DisclosedKind = "incident"
-	DisclosedLocations   DisclosedKind = "locations"
-	DisclosedAlerts      DisclosedKind = "alerts"
-	DisclosedAnnotations DisclosedKind = "annotations"
-	DisclosedWarnings    DisclosedKind = "warnings"
-	DisclosedMessages    DisclosedKind = "messages"
-	DisclosedSpeech      DisclosedKind = "speech"
-)
-
-// Limits of disclosures.
-const (
-	MaxDisclosures     = 100 // that wait or are in force; as many ended ones are kept
-	MaxDisclosedGroups = 16
-	MaxDisclosureTime  = Millis(30 * 24 * 3600e3)
-)
+// Disclosure (共享授权) lets a partner see something for a time, once it is approved. It never changes, but ends.
+type Disclosure struct {
+	ID fusion.ID `json:"id"`
+	DisclosureScope
+	By       string     `json:"by"`                 // the user who asked for it
+	At       Millis     `json:"at"`                 // when it was asked for
+	Approved *Signature `json:"approved,omitempty"` // who approved it
+	Ended    Millis     `json:"ended,omitempty"`    // when it ended
+	EndedBy  string     `json:"ended_by,omitempty"` // empty if it ended by itself
+}
 
 // DisclosureScope says what is disclosed. Incident and Groups choose units and alerts. Area and Since narrow the
 // choice, and Area alone chooses everything in it.
@@ -50,16 +40,26 @@ type DisclosureScope struct {
 	EarlierOrders bool `json:"earlier_orders,omitempty"`
 }
 
-// Disclosure (共享授权) lets a partner see something for a time, once it is approved. It never changes, but ends.
-type Disclosure struct {
-	ID fusion.ID `json:"id"`
-	DisclosureScope
-	By       string     `json:"by"`                 // the user who asked for it
-	At       Millis     `json:"at"`                 // when it was asked for
-	Approved *Signature `json:"approved,omitempty"` // who approved it
-	Ended    Millis     `json:"ended,omitempty"`    // when it ended
-	EndedBy  string     `json:"ended_by,omitempty"` // empty if it ended by itself
-}
+// DisclosedKind is a kind of thing that a partner may be shown.
+type DisclosedKind string
+
+// The kinds that can be disclosed.
+const (
+	DisclosedIncident    DisclosedKind = "incident"
+	DisclosedLocations   DisclosedKind = "locations"
+	DisclosedAlerts      DisclosedKind = "alerts"
+	DisclosedAnnotations DisclosedKind = "annotations"
+	DisclosedWarnings    DisclosedKind = "warnings"
+	DisclosedMessages    DisclosedKind = "messages"
+	DisclosedSpeech      DisclosedKind = "speech"
+)
+
+// Limits of disclosures.
+const (
+	MaxDisclosures     = 100 // that wait or are in force; as many ended ones are kept
+	MaxDisclosedGroups = 16
+	MaxDisclosureTime  = Millis(30 * 24 * 3600e3)
+)
 
 // Has reports whether a kind is disclosed.
 func (s DisclosureScope) Has(k DisclosedKind) bool { return slices.Contains(s.Kinds, k) }
@@ -70,7 +70,8 @@ func (d Disclosure) Over(now Millis) bool { return d.Ended != 0 || now >= d.Unti
 // InForce reports whether the partner may see what is disclosed.
 func (d Disclosure) InForce(now Millis) bool { return d.Approved != nil && !d.Over(now) }
 
-// Chooses reports whether the scope says which things of a kind are meant. Nothing is disclosed wholesale.
+// Chooses reports whether the scope has the incident, groups or area that a kind needs to select its objects. A kind is
+// never disclosed as a whole, except for public warnings.
 func (s DisclosureScope) Chooses(k DisclosedKind) bool {
 	switch k {
 	case DisclosedIncident:
@@ -85,6 +86,7 @@ func (s DisclosureScope) Chooses(k DisclosedKind) bool {
 	return k == DisclosedWarnings // only public ones are shown
 }
 
+// OpenDisclosures lists the disclosures whose end isn't recorded, approved or not.
 func OpenDisclosures(r kv.Source) []Disclosure {
 	return slices.DeleteFunc(kv.List[Disclosure](r, table.Disclosure.Key()), func(d Disclosure) bool { return d.Ended != 0 })
 }
@@ -110,6 +112,7 @@ type DisclosureApproval struct {
 	Note string    `json:"note,omitempty"`
 }
 
+// HasOtherDispatcher reports whether an enabled dispatcher or commander exists besides a user.
 func HasOtherDispatcher(r kv.Source, user string) bool {
 	return slices.ContainsFunc(kv.List[User](r, table.User.Key()), func(u User) bool {
 		dispatches := slices.Contains(u.Roles, fusion.Dispatcher) || slices.Contains(u.Roles, fusion.Commander)

@@ -41,9 +41,6 @@ const (
 	maxPostName    = 60 // octets; also of a roster's name
 )
 
-func RosterKey(name string) kv.Key { return table.Roster.Named("r").Text(name) }
-func RosterRevisionKey() kv.Key    { return table.Roster.Named("v") }
-
 // ValidPeriod accepts a period of up to a year.
 func ValidPeriod(from, to Millis) bool {
 	return from > 0 && to > from && to-from <= MaxLifetime*1000 && validTimes(time.UnixMilli(int64(to)))
@@ -103,11 +100,14 @@ type Absence struct {
 	StandIn fusion.Number `json:"stand_in,omitempty"` // 0: the person's deputy
 }
 
-func AbsencesKey() kv.Key { return table.Roster.Named("a") }
-
 // Absences lists the absences by their beginning.
 func (v *View) Absences() ([]Absence, error) {
 	list, err := all[Absence](v, AbsencesKey())
 	slices.SortStableFunc(list, func(a, b Absence) int { return cmp.Compare(a.From, b.From) })
 	return list, err
 }
+
+func RosterKey(name string) kv.Key { return table.Roster.Named("r").Text(name) }
+func RosterRevisionKey() kv.Key    { return table.Roster.Named("v") }
+
+func AbsencesKey() kv.Key { return table.Roster.Named("a") }

@@ -64,7 +64,7 @@ func (e Entry) Outage() bool {
 	return slices.Contains([]EntryKind{NodeDownEntry, NodeUpEntry, LinkDownEntry, LinkUpEntry}, e.Kind)
 }
 
-// Entries lists the entries of [from, to), the newest first. If before isn't zero, the list continues behind
+// Entries lists the entries of [from, to), the newest first. If before isn't zero, the list continues after
 // that entry.
 func (v *View) Entries(from, to Millis, before fusion.ID, limit int) ([]Entry, error) {
 	return newest(v, table.EntryTime.Key(), span{from, to, before, limit}, v.Entry, func(e Entry) Millis { return e.At }, nil)

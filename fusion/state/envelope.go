@@ -8,11 +8,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// Limits of envelopes.
-const (
-	MaxSealed    = op.MaxCircular - 4<<10 // octets of an Envelope's letter
-	MaxEnvelopes = 64                     // in one command
-)
+// A USB stick may bring letters for other sites than the one that reads it. They come in envelopes, which only their
+// destination can decrypt. A site passes those of others on, and keeps its own until the relay has opened them.
 
 // Envelope is a letter's bundle, encrypted for one site: see package envelope.
 type Envelope struct {
@@ -20,6 +17,12 @@ type Envelope struct {
 	Sealed []byte   `cbor:"2,keyasint"`
 	Class  op.Class `cbor:"3,keyasint"` // of the letter, for thin links
 }
+
+// Limits of envelopes.
+const (
+	MaxSealed    = op.MaxCircular - 4<<10 // octets of an Envelope's letter
+	MaxEnvelopes = 64                     // in one command
+)
 
 // AddressedEnvelope is an Envelope with what a site must know to pass it on.
 type AddressedEnvelope struct {
@@ -43,9 +46,6 @@ type KeptEnvelope struct {
 	Came     Millis      `cbor:"3,keyasint"`
 }
 
-func EnvelopesKey() kv.Key                { return table.Circular.Named("e") } // ID → KeptEnvelope
-func EnvelopeRef(letter fusion.ID) string { return "envelope " + letter.String() }
-
 // Envelopes lists the IDs of the envelopes that wait to be opened.
 func (v *View) Envelopes() ([]fusion.ID, error) {
 	return kv.Ask(v.r, func(r kv.Source) (ids []fusion.ID) {
@@ -56,7 +56,7 @@ func (v *View) Envelopes() ([]fusion.ID, error) {
 	})
 }
 
-// Envelope returns one that waits to be opened, and whether it does.
+// Envelope returns an envelope that waits to be opened, and whether there is one.
 func (v *View) Envelope(id fusion.ID) (KeptEnvelope, bool, error) {
 	return kv.Find[KeptEnvelope](v.r, EnvelopesKey().ID(id))
 }
@@ -71,7 +71,7 @@ func (v *View) WithoutEnvelopes() (tree.Set, error) {
 	return kv.Ask(v.r, func(r kv.Source) (old tree.Set) {
 		t := TreeOf(r)
 		for s := range t.Members.All() {
-			// Either of the two may be behind, since a stick may be all that crosses.
+			// The tree's entry or the reported release may be outdated, since sticks may be the only link.
 			e := EntryOf(r, t, s)
 			if max(e.Version, releaseOf(r, s).Version) <= PreviousVersion || e.Box == (tree.Key{}) {
 				old.Add(s)
@@ -80,3 +80,8 @@ func (v *View) WithoutEnvelopes() (tree.Set, error) {
 		return old
 	})
 }
+
+func EnvelopesKey() kv.Key { return table.Circular.Named("e") } // ID → KeptEnvelope
+
+// EnvelopeRef names a letter's envelope in the ledger.
+func EnvelopeRef(letter fusion.ID) string { return "envelope " + letter.String() }

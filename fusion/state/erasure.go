@@ -6,6 +6,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// When a person is erased, old events still hold copies of their data. This file finds those events.
+
 // EventErasure names old events that still have an erased person's data.
 type EventErasure struct {
 	Unit   fusion.Number `json:"unit"`
@@ -15,6 +17,8 @@ type EventErasure struct {
 // ErasedName replaces an erased person's name.
 const ErasedName = "匿名" // "anonymous"
 
+// Describes reports whether an event still has personal data of the unit n. k is the event's key. The event of a phone
+// counts only after that phone was deleted.
 func (s StoredEvent) Describes(r kv.Source, k kv.Key, n fusion.Number) bool {
 	switch s.Type {
 	case "unit", "contact", "fix", "person_status", "extension":

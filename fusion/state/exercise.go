@@ -2,7 +2,6 @@ package state
 
 import (
 	"cmp"
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -12,6 +11,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/refuse"
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
+
+// This file has exercises, their scripted events (injects), and the rules that tell what is real during one. The mark
+// of a message or an alert is its field Exercise: the exercise's name, or empty if it is real.
 
 // Exercise (演练) is a time in which everything at the site is marked with the exercise's name (Site.Exercise).
 type Exercise struct {
@@ -37,10 +39,6 @@ type ExerciseBeginning struct {
 // MaxExercise is the longest time that an exercise can be set to, in seconds.
 const MaxExercise = 7 * 24 * 3600
 
-// Exercises share the table of plans: the tag "e" holds each exercise, and "E" the ID of the present one.
-func ExerciseKey(id fusion.ID) kv.Key { return table.Plan.Named("e").ID(id) }
-func CurrentExerciseKey() kv.Key      { return table.Plan.Named("E") }
-
 // Admits reports whether something with this mark may leave through a gateway while x goes on. Things without
 // a mark always may. Those of an earlier exercise, or of another site's, never may.
 func (x Exercise) Admits(gateway, mark string) bool {
@@ -58,6 +56,7 @@ func MarkedText(mark, text string) string {
 	return ExerciseHeading + text
 }
 
+// CurrentExercise returns the exercise that is under way, and whether there is one.
 func CurrentExercise(r kv.Source) (Exercise, bool) {
 	return kv.Get[Exercise](r, ExerciseKey(kv.IDAt(r, CurrentExerciseKey())))
 }
@@ -71,7 +70,7 @@ func (v *View) PresentExercise() (Exercise, error) {
 }
 
 // Exercises lists the exercises that began in [from, to), the newest first. If before isn't zero, the list
-// continues behind that exercise.
+// continues after that exercise.
 func (v *View) Exercises(from, to Millis, before fusion.ID, limit int) ([]Exercise, error) {
 	return newest(v, table.ExerciseTime.Key(), span{from, to, before, limit}, v.Exercise, func(x Exercise) Millis { return x.Began }, nil)
 }
@@ -152,28 +151,8 @@ func (v *View) Injects(exercise fusion.ID) ([]Inject, error) {
 	return all[Inject](v, InjectsOf(exercise))
 }
 
-// EmergencyCall is the prefix of Alert.Device for an emergency call that nobody answered. Such an alert is
-// real during an exercise too.
-const EmergencyCall = "emergency call"
-
-// OutsideText is the prefix of Alert.Device for a text from outside. The sender's number follows.
-const OutsideText = "text from "
-
-// CameraAlarm is the prefix of Alert.Device for an alert that a camera has raised.
-const CameraAlarm = "camera "
-
-const (
-	TerminalDevice = "terminal"
-	RadioPrefix    = "radio "
-)
-
-// RadioDevice returns the Device of the alert for a radio's red key.
-func RadioDevice(radio uint32, gateway string) string {
-	return fmt.Sprintf("%s%d %s", RadioPrefix, radio, gateway)
-}
-
-// OwnMark returns the mark that a new alert brings. A person who answers an exercise's warning may really need help,
-// and field terminals of earlier releases mark every alert.
+// OwnMark returns the exercise's mark that a new alert keeps. An answer to an exercise's warning keeps none, since the
+// person may really need help. Nor does a field terminal's alert, since earlier releases mark them all.
 func (a Alert) OwnMark() string {
 	if a.IsFrom(AnswerDevice, TerminalDevice) {
 		return ""
@@ -181,7 +160,7 @@ func (a Alert) OwnMark() string {
 	return a.Exercise
 }
 
-// IsOutside reports whether an alert's sender takes no part in an exercise, or says so.
+// IsOutside reports whether an alert's sender takes no part in an exercise, or says that this is no exercise.
 func (a Alert) IsOutside(x Exercise) bool {
 	if radio, is := strings.CutPrefix(a.Device, RadioPrefix); is {
 		_, gateway, _ := strings.Cut(radio, " ")
@@ -190,11 +169,8 @@ func (a Alert) IsOutside(x Exercise) bool {
 	return a.IsFrom(EmergencyCall, OutsideText, AnswerDevice, ZoneDevice) || DeniesExercise(a.Text)
 }
 
-func (a Alert) IsFrom(prefixes ...string) bool {
-	return slices.ContainsFunc(prefixes, func(p string) bool { return strings.HasPrefix(a.Device, p) })
-}
-
-// ExerciseOfMessage returns the exercise's mark that a held message will have when it is recorded: see staysReal.
+// ExerciseOfMessage returns the exercise's mark that a held message will have when it is recorded. It predicts the rule
+// staysReal of package apply.
 func (v *View) ExerciseOfMessage(m Message) (string, error) {
 	return kv.Ask(v.r, func(r kv.Source) string {
 		site, _ := kv.Get[Site](r, table.Site.Key())
@@ -223,7 +199,7 @@ const MayBeRealNote = "（演练期间收到，可能是真实险情，请核实
 
 // CameInExercise handles a text from outside that came by a gateway of an exercise. Only a routine text (an
 // understood one) gets the mark. Any other may be a call for help, so it stays real, and a note is appended
-// to the text itself, where no page, export or other site can lose it.
+// to the text itself, where no client, export or other site can lose it.
 func (m *Message) CameInExercise(name string) {
 	if m.Precedence == fusion.Routine {
 		m.Exercise = name
@@ -246,9 +222,14 @@ var (
 // DeniesExercise reports whether a message says that this is no exercise.
 func (m Message) DeniesExercise() bool { return DeniesExercise(m.Text) }
 
+// DeniesExercise reports whether a text says that this is no exercise.
 func DeniesExercise(text string) bool {
 	if !strings.Contains(text, "演") { // every message is checked, and the patterns are slow
 		return false
 	}
 	return exerciseDenial.MatchString(exerciseQuestion.ReplaceAllString(text, ""))
 }
+
+// Exercises share the table of plans. The tag "e" holds each exercise, and "E" the ID of the present one.
+func ExerciseKey(id fusion.ID) kv.Key { return table.Plan.Named("e").ID(id) }
+func CurrentExerciseKey() kv.Key      { return table.Plan.Named("E") }

@@ -6,6 +6,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// Attachments and recordings are files outside the record, named by their hash. The record knows which of them are
+// here, which are still awaited from other sites, and which objects refer to them.
+
 // Content is a file that an object of another site names and that isn't here yet (附件传送中). Its octets travel
 // beside the record; the record knows which site has it, and how urgent it is.
 type Content struct {
@@ -44,14 +47,13 @@ const maxListedObjects = 16 // objects that Content.Of lists; more may name the 
 // contentPrefix begins the name of every file.
 const contentPrefix = "sha256:"
 
-func AwaitKey(hash string) kv.Key { return table.Await.Named(hash) }
-
 // FileIsHere reports whether a file is on this site's disks. Only then does the record have an entry for it,
 // or a reference.
 func FileIsHere(r kv.Source, hash string) bool {
 	return kv.Has(r, table.File.Named(hash)) || kv.Any(r, table.FileRef.Named(hash))
 }
 
+// AwaitedBy lists the messages and bursts that wait for a file, at most maxListedObjects.
 func AwaitedBy(r kv.Source, hash string) []fusion.ID {
 	return IDsUnder(r, table.AwaitOf.Named(hash), maxListedObjects)
 }
@@ -89,14 +91,14 @@ func (v *View) Content(hash string) (x Content, there bool, err error) {
 	return x, there, err
 }
 
-// FileWorth says how valuable a file is, according to the objects that name it.
+// FileWorth says how valuable a file is, according to the objects that refer to it.
 type FileWorth struct {
 	Urgent bool   // one of them has flash precedence or above
 	Keep   bool   // one of them is flagged
 	At     Millis // time of the newest one
 }
 
-// FileWorth returns how valuable a file is, and whether any object names it.
+// FileWorth returns how valuable a file is, and whether any object refers to it.
 func (v *View) FileWorth(hash string) (w FileWorth, found bool, err error) {
 	ids, err := v.FileRefs(hash, kv.NoLimit)
 	if err != nil {
@@ -118,3 +120,5 @@ type StoredFile struct {
 	At   Millis `json:"at"`
 	Came Millis `json:"came,omitempty"` // from another site
 }
+
+func AwaitKey(hash string) kv.Key { return table.Await.Named(hash) }

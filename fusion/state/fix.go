@@ -10,6 +10,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// This file has the units' last locations, and what is needed to share them with other sites. A fix to be shared enters
+// the feed, a numbered list with one entry for each unit, which fusion/relay/locations reads and sends. A watch says at
+// which sites somebody is looking at locations.
+
 // Fix is the last known location of a unit (定位). The newest measurement counts, in whatever order they
 // arrive.
 type Fix struct {
@@ -21,7 +25,8 @@ type Fix struct {
 	Exercise string        `json:"exercise,omitempty"`   // the exercise's name; empty: it is real
 }
 
-const MaxClockAhead = Millis(5 * 60 * 1000) // a fix from further in the future would hide all later ones
+// MaxClockAhead is how far a time may lie in the future. A fix from further ahead would hide all later ones.
+const MaxClockAhead = Millis(5 * 60 * 1000)
 
 // Check refuses a fix that is not on Earth, or too far in the future.
 func (f Fix) Check(now Millis) error {
@@ -44,10 +49,6 @@ func (v *View) Fix(unit fusion.Number) (Fix, error) {
 	return one[Fix](v, table.Fix.Of(unit), "fix_unknown", "position of the unit")
 }
 
-func FedFixKey(unit fusion.Number) kv.Key { return table.FixRelay.Named("u").Number(unit) } // FedFix
-func FixWatchesKey() kv.Key               { return table.FixRelay.Named("w") }              // site → FixWatch
-func FramedKey() kv.Key                   { return table.FixRelay.Named("f") }              // FixRoutes.Framed
-
 // SharedFix is a fix on its way through the tree.
 type SharedFix struct {
 	Fix       Fix         `cbor:"1,keyasint"`
@@ -63,6 +64,7 @@ func (x SharedFix) Replaces(old SharedFix) bool {
 	return x.Fix.At > old.Fix.At || (x.Fix.At == old.Fix.At && x.Audience.Len() > old.Audience.Len())
 }
 
+// FedFix is a unit's current SharedFix, with the serial of its entry in the feed.
 type FedFix struct {
 	Shared SharedFix `cbor:"1,keyasint"`
 	Serial uint64    `cbor:"2,keyasint"`
@@ -126,6 +128,7 @@ type FixRoutes struct {
 	Renewing bool
 }
 
+// FramedSites returns FixRoutes.Framed.
 func FramedSites(r kv.Source) tree.Set {
 	sites, _ := kv.Get[tree.Set](r, FramedKey())
 	return sites
@@ -160,16 +163,14 @@ func (v *View) MemberKey(t *tree.Tree, s fusion.Site) ([]byte, error) {
 	})
 }
 
-func FixRenewalKey() kv.Key { return table.FixRelay.Named("r") } // fixRenewal
-
-// fixRenewal is the work of going through the fixes of our own units.
+// fixRenewal is the progress of putting our own units' fixes into the feed again, for new sites above.
 type fixRenewal struct {
 	Above tree.Set      `cbor:"1,keyasint"` // the members for which it was begun
 	Next  fusion.Number `cbor:"2,keyasint"`
 	Done  bool          `cbor:"3,keyasint,omitempty"`
 }
 
-// RenewalOf returns a new renewal if the sites above have changed.
+// RenewalOf returns the current renewal, or a fresh one if the sites above have changed.
 func RenewalOf(r kv.Source, t *tree.Tree) fixRenewal {
 	self, _ := kv.Get[Site](r, table.Site.Key())
 	above := tree.SetOf(t.Above(self.Number)...).And(t.Members)
@@ -178,3 +179,9 @@ func RenewalOf(r kv.Source, t *tree.Tree) fixRenewal {
 	}
 	return fixRenewal{Above: above, Next: fusion.NewNumber(self.Number, 0)}
 }
+
+func FedFixKey(unit fusion.Number) kv.Key { return table.FixRelay.Named("u").Number(unit) } // FedFix
+func FixWatchesKey() kv.Key               { return table.FixRelay.Named("w") }              // site → FixWatch
+func FramedKey() kv.Key                   { return table.FixRelay.Named("f") }              // FixRoutes.Framed
+
+func FixRenewalKey() kv.Key { return table.FixRelay.Named("r") } // fixRenewal

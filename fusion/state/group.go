@@ -11,16 +11,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// EditState is the state of an edit of another site's group.
-type EditState string
-
-// The states of an edit.
-const (
-	EditPending   EditState = "pending"   // 待所属站点确认
-	EditAccepted  EditState = "accepted"  // the home site has adopted it
-	EditRefused   EditState = "refused"   // the home site's definition applies again
-	EditWithdrawn EditState = "withdrawn" // the site that made the edit has withdrawn it
-)
+// This file has what a Group (see model.go) needs beyond its definition: edits of other sites' groups, sharing between
+// sites, former members, and the numbers of ended and temporary groups. Only a group's home site changes it. An edit
+// elsewhere is an Overlay at the editing site, and a GroupRequest at the home site.
 
 // Overlay is an edit that was made here of another site's group (本地修改). It applies here until the home site
 // answers or changes the group itself. After such a change the home site's definition applies, and the edit
@@ -39,6 +32,17 @@ type Overlay struct {
 	Answered  string `json:"answered,omitempty"`  // the user who answered
 	AnswerAt  Millis `json:"answer_at,omitempty"` // when it was answered
 }
+
+// EditState is the state of an edit of another site's group.
+type EditState string
+
+// The states of an edit.
+const (
+	EditPending   EditState = "pending"   // 待所属站点确认
+	EditAccepted  EditState = "accepted"  // the home site has adopted it
+	EditRefused   EditState = "refused"   // the home site's definition applies again
+	EditWithdrawn EditState = "withdrawn" // the site that made the edit has withdrawn it
+)
 
 // GroupRequest is another site's edit of one of our groups, which waits for an answer.
 type GroupRequest struct {
@@ -70,11 +74,6 @@ type OverlayEnd struct {
 	Group fusion.Number `json:"group"`
 }
 
-func OverlayKey(group fusion.Number) kv.Key { return table.Edit.Named(table.OverlayTag).Number(group) }
-
-// Sharings lists all shared groups, ours and other sites', with the other sites that share each.
-func (v *View) Sharings() ([]GroupSharing, error) { return kv.Ask(v.r, Sharings) }
-
 // Overlays lists the edits of other sites' groups that were made here.
 func (v *View) Overlays() ([]Overlay, error) {
 	return all[Overlay](v, table.Edit.Named(table.OverlayTag))
@@ -88,6 +87,51 @@ func (v *View) Overlay(group fusion.Number) (Overlay, error) {
 // GroupRequests lists other sites' requests, including answered ones: the latest of each site for each group.
 func (v *View) GroupRequests() ([]GroupRequest, error) {
 	return all[GroupRequest](v, table.Edit.Named(table.EditRequestTag))
+}
+
+// GroupSharing sets the sites that share one of our groups. They get its definition and everything that is
+// written in it. An empty list ends the sharing.
+type GroupSharing struct {
+	Group fusion.Number `json:"group"` // the group's number
+	Sites []fusion.Site `json:"sites"` // the sites that share it
+	// Below are sites that share it together with all sites below them, also those that join later.
+	Below []fusion.Site `json:"below,omitempty"`
+}
+
+// Sharings lists all shared groups, ours and other sites', with the other sites that share each.
+func (v *View) Sharings() ([]GroupSharing, error) { return kv.Ask(v.r, Sharings) }
+
+// SharersOf lists the other sites that share a group.
+func SharersOf(r kv.Source, group fusion.Number) []fusion.Site {
+	found := kv.Keys(r, table.Share.Of(group), kv.NoLimit)
+	out := make([]fusion.Site, 0, len(found))
+	for _, k := range found {
+		out = append(out, k.LastSite())
+	}
+	return slices.AppendSeq(out, WideSharersOf(r, group).All())
+}
+
+// SharedBy reports whether a site has a group: as a sharer, or as the home of our copy.
+func SharedBy(r kv.Source, group fusion.Number, s fusion.Site) bool {
+	if group.Site() == s {
+		return kv.Has(r, table.Copy.Of(group))
+	}
+	return kv.Has(r, table.Share.Of(group).Site(s)) || WideSharersOf(r, group).Has(s)
+}
+
+// IsWide reports whether a group has more other sites than a release before the tree allows.
+func IsWide(sites []fusion.Site) bool { return len(sites) >= op.MaxAudience }
+
+// WideSharersOf returns the sharers that are stored as one set, because there are too many for a record each.
+func WideSharersOf(r kv.Source, group fusion.Number) tree.Set {
+	sites, _ := kv.Get[tree.Set](r, table.WideShare.Of(group))
+	return sites
+}
+
+// OlderSharers lists the sites for which a group is meant, but which need an upgrade or a new server to get it.
+func (v *View) OlderSharers(group fusion.Number) ([]fusion.Site, error) {
+	sites, _, err := kv.Find[tree.Set](v.r, OlderSharersKey(group))
+	return sites.List(), err
 }
 
 // FormerMember is somebody who left a group soon after an urgent message to it. They still get that message,
@@ -104,9 +148,7 @@ type FormerMember struct {
 // FollowsLeaverFor is the age up to which an urgent message follows a member who leaves.
 const FollowsLeaverFor = Millis(72 * 3600e3)
 
-func FormerMembersKey(group fusion.Number) kv.Key { return table.FormerMember.Named("g").Number(group) }
-func FormerGroupsKey(unit fusion.Number) kv.Key   { return table.FormerMember.Named("u").Number(unit) }
-
+// Keys returns the two keys under which it is stored: by group, and by unit.
 func (f FormerMember) Keys() []kv.Key {
 	return []kv.Key{
 		FormerMembersKey(f.Group).U64(f.FirstSeq).Number(f.Unit),
@@ -134,7 +176,7 @@ func (v *View) FormerMembershipsOf(unit fusion.Number) ([]FormerMember, error) {
 	return all[FormerMember](v, FormerGroupsKey(unit))
 }
 
-// MemberSweep is the work that is left on the members of a group.
+// MemberSweep is the work left on a group's members, when there are too many for one command.
 type MemberSweep struct {
 	Next     fusion.Number `cbor:"1,keyasint,omitempty"`
 	Ending   bool          `cbor:"2,keyasint,omitempty"` // the group is deleted after its last member
@@ -144,59 +186,22 @@ type MemberSweep struct {
 	Revision uint64        `cbor:"6,keyasint,omitempty"` // at which that list begins
 }
 
-func SweepsKey() kv.Key { return table.Edit.Named("W") }
-
+// IsEnding reports whether a deleted group still has members to remove.
 func IsEnding(r kv.Source, group fusion.Number) bool {
 	x, _ := kv.Get[MemberSweep](r, SweepsKey().Number(group))
 	return x.Ending
 }
 
-// GroupEnding reports whether a deleted group still has members to remove. A RelayTaking without letters goes on
-// with them, and so does retention.
+// GroupEnding is IsEnding. Empty RelayTaking commands and retention continue the removal.
 func (v *View) GroupEnding(group fusion.Number) (bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) bool { return IsEnding(r, group) })
 }
 
-// GroupSharing sets the sites that share one of our groups. They get its definition and everything that is
-// written in it. An empty list ends the sharing.
-type GroupSharing struct {
-	Group fusion.Number `json:"group"` // the group's number
-	Sites []fusion.Site `json:"sites"` // the sites that share it
-	// Below are sites that share it together with all sites below them, also those that join later.
-	Below []fusion.Site `json:"below,omitempty"`
-}
-
-func SharersOf(r kv.Source, group fusion.Number) []fusion.Site {
-	found := kv.Keys(r, table.Share.Of(group), kv.NoLimit)
-	out := make([]fusion.Site, 0, len(found))
-	for _, k := range found {
-		out = append(out, k.LastSite())
-	}
-	return slices.AppendSeq(out, WideSharersOf(r, group).All())
-}
-
-func SharedBy(r kv.Source, group fusion.Number, s fusion.Site) bool {
-	if group.Site() == s {
-		return kv.Has(r, table.Copy.Of(group))
-	}
-	return kv.Has(r, table.Share.Of(group).Site(s)) || WideSharersOf(r, group).Has(s)
-}
-
-// Without returns a list without some of its items.
-func Without[T cmp.Ordered](all []T, excluded ...T) []T {
-	sorted := slices.Sorted(slices.Values(excluded))
-	return slices.DeleteFunc(slices.Clone(all), func(s T) bool {
-		_, found := slices.BinarySearch(sorted, s)
-		return found
-	})
-}
-
-// The people of a site that was cut out still need what is sent to their subtree, so its groups go on naming it.
-
 // cutVehicleCountsFor is CutSiteCountsFor for a site without a division, which no people depend on for long.
 const cutVehicleCountsFor = Millis(24 * 3600e3)
 
-// StillCounts reports whether a revoked site that has no new server is still a recipient.
+// StillCounts reports whether a site that was cut out of the tree (revoked) still counts as a recipient. It does for a
+// while, since its people still need what is sent, unless another site has taken over its division.
 func StillCounts(r kv.Source, t *tree.Tree, x tree.Revocation, now Millis) bool {
 	if x.Code == "" {
 		return now-Millis(x.At) < cutVehicleCountsFor
@@ -218,9 +223,7 @@ func (v *View) CutOutSites(now Millis) (map[fusion.Site]bool, error) {
 	})
 }
 
-func EmptiedSitesKey(group fusion.Number) kv.Key { return table.Edit.Named("E").Number(group) } // site → when
-
-// EmptiedSites lists the sites whose people a cut has lately taken out of a group.
+// EmptiedSites lists the sites whose people were lately removed from a group, because the site was cut out.
 func (v *View) EmptiedSites(group fusion.Number, now Millis) ([]fusion.Site, error) {
 	return kv.Ask(v.r, func(r kv.Source) (sites []fusion.Site) {
 		kv.Each(r, EmptiedSitesKey(group), nil, kv.Ascending, func(k kv.Key, at Millis) bool {
@@ -258,8 +261,11 @@ func (v *View) NameOf(n fusion.Number) (string, error) {
 // NumberWasOfGroup reports whether a group with this number has ended. Its messages are filed under the number.
 func (v *View) NumberWasOfGroup(n fusion.Number) (bool, error) { return v.has(table.EndedGroup.Of(n)) }
 
-// An order to an area needs a temporary group, also without a quorum. The last numbers are kept for that, and each node
-// has its own among them. So the two sides of a parted site never give one number to two groups.
+// FirstTemporary is the lowest local number of a temporary group.
+const FirstTemporary = 9000
+
+// An order to an area needs a temporary group, also without a quorum. The numbers from FirstStandIn on are reserved for
+// that, and divided among the nodes. So two nodes that are cut off from each other never choose the same.
 
 const (
 	FirstStandIn = 9880
@@ -278,22 +284,6 @@ func (v *View) TemporaryNumbers(node string) (may func(local uint16) bool, _ err
 	return func(local uint16) bool { return local >= FirstStandIn && int(local)%max(len(nodes), 1) == own }, err
 }
 
-// IsWide reports whether a group has more other sites than a release before the tree allows.
-func IsWide(sites []fusion.Site) bool { return len(sites) >= op.MaxAudience }
-
-func WideSharersOf(r kv.Source, group fusion.Number) tree.Set {
-	sites, _ := kv.Get[tree.Set](r, table.WideShare.Of(group))
-	return sites
-}
-
-func OlderSharersKey(group fusion.Number) kv.Key { return table.Tree.Named("l").Number(group) }
-
-// OlderSharers lists the sites for which a group is meant, but which need an upgrade or a new server to get it.
-func (v *View) OlderSharers(group fusion.Number) ([]fusion.Site, error) {
-	sites, _, err := kv.Find[tree.Set](v.r, OlderSharersKey(group))
-	return sites.List(), err
-}
-
 // IsForDesks reports whether a dispatcher here has made a group to reach the desks of a subtree.
 func (v *View) IsForDesks(group fusion.Number) (bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) bool {
@@ -301,3 +291,14 @@ func (v *View) IsForDesks(group fusion.Number) (bool, error) {
 		return g.Kind == TemporaryGroup && kv.Has(r, SubtreeSharesKey().Number(group))
 	})
 }
+
+func OverlayKey(group fusion.Number) kv.Key { return table.Edit.Named(table.OverlayTag).Number(group) }
+
+func FormerMembersKey(group fusion.Number) kv.Key { return table.FormerMember.Named("g").Number(group) }
+func FormerGroupsKey(unit fusion.Number) kv.Key   { return table.FormerMember.Named("u").Number(unit) }
+
+func SweepsKey() kv.Key { return table.Edit.Named("W") }
+
+func EmptiedSitesKey(group fusion.Number) kv.Key { return table.Edit.Named("E").Number(group) } // site → when
+
+func OlderSharersKey(group fusion.Number) kv.Key { return table.Tree.Named("l").Number(group) }

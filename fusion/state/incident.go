@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/kv"
@@ -65,8 +64,6 @@ type IncidentChange struct {
 	Position fusion.Number `json:"position,omitempty"` // the position that changes it
 }
 
-func Blank(s string) bool { return strings.TrimSpace(s) == "" }
-
 // OpenIncidents lists the open incidents, the newest first.
 func (v *View) OpenIncidents() ([]Incident, error) {
 	return kv.Ask(v.r, func(r kv.Source) []Incident {
@@ -81,7 +78,7 @@ func (v *View) OpenIncidents() ([]Incident, error) {
 }
 
 // Incidents lists the incidents that were opened in [from, to), the newest first. If before isn't zero, the
-// list continues behind that incident.
+// list continues after that incident.
 func (v *View) Incidents(from, to Millis, before fusion.ID, limit int) ([]Incident, error) {
 	return newest(v, table.IncidentTime.Key(), span{from, to, before, limit}, v.Incident, func(x Incident) Millis { return x.Opened }, nil)
 }
@@ -130,6 +127,7 @@ const (
 // MaxIncidentItems limits the items of one incident.
 const MaxIncidentItems = 5000
 
+// Name identifies the item within its incident, as "kind/key".
 func (i IncidentItem) Name() string { return string(i.Kind) + "/" + i.Key }
 
 // OpenIncidentItems lists the items of the open incidents whose IDs follow after, in the order of these IDs.

@@ -5,13 +5,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// Somebody may set a wrong year and correct it. Stored times and stamps of the hybrid logical clock (HLC)
-// then stay in the future, and must not win against later changes. See "Clocks that were ahead" in DESIGN.md.
-
-// HLCCounterBits is the width of the counter in a stamp of the hybrid logical clock. The bits above it are ms.
-const HLCCounterBits = 16
-
-// A lifetime is a duration, and each site counts it on its own clock. See "Lifetimes" in DESIGN.md.
+// This file measures ages and deadlines so that they stay right when somebody sets the clock. A jump is such a change
+// of the node's wall clock, and doesn't count as time that has passed. See "Lifetimes" in DESIGN.md.
 
 // Moment is a reading of a wall clock, with that clock's recent jumps.
 type Moment struct {
@@ -35,7 +30,7 @@ func (v *View) Age(t, now Millis) Millis { return v.moment(now).Since(t) }
 // TimeLeft returns how long it is to a deadline of this site. A jump of the node's clock doesn't count.
 func (v *View) TimeLeft(t, now Millis) Millis { return v.moment(now).Until(t) }
 
-// Ago returns the time from which to search for all that is younger than an age.
+// Ago returns the stored time at which something now has an age, as the start of a search for younger things.
 func (v *View) Ago(age, now Millis) Millis { return Millis(v.Jumps.Ago(int64(now), int64(age))) }
 
 // HereSince returns the time from which a message's lifetime and its wait for a device count.
@@ -47,8 +42,8 @@ func (r RollCall) HereSince() Millis { return max(r.Start, r.Came) }
 // HereSince returns the time from which an alert's wait for its caller's group counts.
 func (a Alert) HereSince() Millis { return max(a.Raised, a.Came) }
 
-// Keys, invitations and the like are given for a time, and stored with their start and their end. A jump of the clock
-// after the start moves the end. Views return it moved, and Apply compares the stored one with moment.asOf.
+// API keys, invitations and the like are valid for a time, and stored with their start and their end. A jump of the
+// clock after the start moves the end. Views return the moved end, and Apply compares the stored one with Moment.AsOf.
 
 // givenForATime is a stored object whose times move with the clock.
 type givenForATime[T any] interface{ after(clock.Jumps) T }
@@ -109,6 +104,7 @@ func (p EnrolledPhone) after(js clock.Jumps) EnrolledPhone {
 	return p
 }
 
+// After returns the disclosure with its end moved by the clock's jumps.
 func (d Disclosure) After(js clock.Jumps) Disclosure {
 	if d.Ended == 0 {
 		d.Until = moved(js, d.At, d.Until)
@@ -137,3 +133,6 @@ func (l Login) after(js clock.Jumps) Login {
 	}
 	return l
 }
+
+// HLCCounterBits is the width of the counter in a stamp of the hybrid logical clock. The bits above it are ms.
+const HLCCounterBits = 16

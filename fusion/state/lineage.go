@@ -11,6 +11,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// A restore or a recovery begins a new incarnation of a site, and the old one may still be running. So two servers may
+// claim to be one site. We follow one of them: we treat it as the site. This file decides which, and when an
+// administrator must choose between two rivals that are both alive.
+
 // Lineage lists the incarnations of another site that were heard here.
 type Lineage struct {
 	Followed uint64             `cbor:"1,keyasint"`           // only its links and acknowledgements count; 0: none was heard
@@ -60,7 +64,7 @@ const settledAfter = Millis(24 * time.Hour / time.Millisecond)
 // MaxOthers limits the incarnations that are remembered of one site.
 const MaxOthers = 16
 
-// Judge decides on an incarnation that is alive. followedAlive says that the followed one is alive too.
+// Judge decides what to do on hearing an incarnation. followedAlive says that the followed one is alive too.
 func (l Lineage) Judge(incarnation uint64, followedAlive bool, now Millis) Verdict {
 	switch standing := l.Standing(incarnation); {
 	case incarnation == l.Followed:
@@ -108,10 +112,12 @@ func (l Lineage) Rivals() []OtherIncarnation {
 	return slices.DeleteFunc(slices.Clone(l.Others), func(o OtherIncarnation) bool { return o.Standing != Rival })
 }
 
+// Knows reports whether an incarnation is the followed one, or has a standing.
 func (l Lineage) Knows(incarnation uint64) bool {
 	return incarnation == l.Followed || l.Standing(incarnation) != ""
 }
 
+// Forget removes an incarnation's standing.
 func (l *Lineage) Forget(incarnation uint64) {
 	l.Others = slices.DeleteFunc(l.Others, func(o OtherIncarnation) bool { return o.Incarnation == incarnation })
 }
@@ -121,8 +127,6 @@ func (l *Lineage) Note(o OtherIncarnation) {
 	l.Forget(o.Incarnation)
 	l.Others = append(l.Others[max(0, len(l.Others)+1-MaxOthers):], o)
 }
-
-func LineageKey(s fusion.Site) kv.Key { return table.Lineage.Named(table.LineageTag).Site(s) }
 
 // LineageOf returns a site's lineage. Until one is stored, the highest incarnation that was heard is followed.
 func LineageOf(r kv.Source, s fusion.Site) Lineage {
@@ -138,7 +142,8 @@ func LineageOf(r kv.Source, s fusion.Site) Lineage {
 	return l
 }
 
-// TracksLineage reports whether we choose among a site's incarnations. A terminal has no backups, so no copies.
+// TracksLineage reports whether we choose among a site's incarnations. A terminal has no backups, so it never runs
+// twice.
 func TracksLineage(r kv.Source, s fusion.Site) bool {
 	return !s.Terminal()
 }
@@ -147,9 +152,6 @@ func TracksLineage(r kv.Source, s fusion.Site) bool {
 func (v *View) Lineage(s fusion.Site) (Lineage, error) {
 	return kv.Ask(v.r, func(r kv.Source) Lineage { return LineageOf(r, s) })
 }
-
-// A site's Lineage lists its incarnations that we have heard. We follow one of them: we treat it as the site.
-// A rival is another incarnation that is alive at the same time, until an administrator chooses.
 
 // IncarnationChoice is an administrator's decision on which incarnation of a site is the real one. If the site is
 // our own, the decision goes to the sites that have reported a rival.
@@ -165,6 +167,7 @@ type RivalReport struct {
 	Op     Described   `cbor:"3,keyasint"`
 }
 
+// RivalReports lists the unsettled reports of enrolled sites.
 func RivalReports(r kv.Source) []RivalReport {
 	return slices.DeleteFunc(kv.List[RivalReport](r, table.Lineage.Named(table.RivalReportTag)), func(x RivalReport) bool {
 		p, _ := kv.Get[Peer](r, table.Peer.OfSite(x.Site))
@@ -196,10 +199,6 @@ func (v *View) Contested() ([]fusion.Site, error) {
 		})
 	})
 }
-
-// Of a site's incarnations we follow one: we treat it as the site. When another is heard, Lineage.Judge
-// decides whether to change over to it, return to it, or contest it as a rival that lives beside the followed
-// one. The standing of any other incarnation is Replaced (it may return), Rival, Dismissed, or "" if unknown.
 
 // IncarnationHearing says that an incarnation of another site is alive.
 type IncarnationHearing struct {
@@ -255,3 +254,5 @@ func (v *View) AckIsNews(a *op.Ack) (bool, error) {
 		return ledger.AckIsNews(r, a, tracked) || NeedsProbe(r, a)
 	})
 }
+
+func LineageKey(s fusion.Site) kv.Key { return table.Lineage.Named(table.LineageTag).Site(s) }

@@ -7,27 +7,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// A hand-out is an audit entry by which an approved administrator gave somebody access. It waits until the audit
-// administrator has checked who really got that access, also if the change is undone or its author deleted.
-
-// MaxHandOuts limits the hand-outs that are listed or checked at once.
-const MaxHandOuts = 500
-
-// HandOutCheck says that hand-outs have reached the right people.
-type HandOutCheck struct {
-	Entries []uint64 `json:"entries"` // their numbers in the audit
-}
-
-// HandOuts lists the oldest hand-outs that nobody has checked.
-func (v *View) HandOuts() ([]Audit, error) {
-	return kv.Ask(v.r, func(r kv.Source) (list []Audit) {
-		for _, key := range kv.Keys(r, table.HandOut.Key(), MaxHandOuts) {
-			a, _ := kv.Get[Audit](r, key)
-			list = append(list, a)
-		}
-		return list
-	})
-}
+// This file has the state of a user's log-in, such as refused attempts and locks, and the supervision of administrators
+// who give others access.
 
 // Login is kept beside a user. It is never served, since it has hashes of passwords.
 type Login struct {
@@ -79,4 +60,26 @@ func (v *View) Login(user string) (Login, error) {
 func (v *View) RefusedLogins() ([]Login, error) {
 	list, err := all[Login](v, table.Login.Key())
 	return slices.DeleteFunc(list, func(l Login) bool { return l.Refusals == 0 }), err
+}
+
+// A hand-out is an audit entry by which an approved administrator gave somebody access. It waits until the audit
+// administrator has checked who really got that access, also if the change is undone or its author deleted.
+
+// MaxHandOuts limits the hand-outs that are listed or checked at once.
+const MaxHandOuts = 500
+
+// HandOutCheck says that hand-outs have reached the right people.
+type HandOutCheck struct {
+	Entries []uint64 `json:"entries"` // their numbers in the audit
+}
+
+// HandOuts lists the oldest hand-outs that nobody has checked.
+func (v *View) HandOuts() ([]Audit, error) {
+	return kv.Ask(v.r, func(r kv.Source) (list []Audit) {
+		for _, key := range kv.Keys(r, table.HandOut.Key(), MaxHandOuts) {
+			a, _ := kv.Get[Audit](r, key)
+			list = append(list, a)
+		}
+		return list
+	})
 }

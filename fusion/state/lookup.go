@@ -13,7 +13,46 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// Limits of lookups. Their numbers count those that are still kept.
+// A lookup searches the address books of the sites below for a person. The question goes down the tree level by level,
+// and each site merges the answers before it passes them up. Lookup is what the asking user sees, and HeldLookup what
+// each site stores meanwhile.
+
+// Lookup is how far a search in the address books of the sites below has come.
+type Lookup struct {
+	ID     fusion.ID     `json:"id"`
+	People []LookupMatch `json:"people,omitempty"` // in the order of their arrival
+	More   bool          `json:"more,omitempty"`   // others may match too
+	Sites  int           `json:"sites"`            // how many sites are meant
+	// Unanswered are the sites whose answer isn't here, the highest first.
+	Unanswered []UnansweredSite `json:"unanswered,omitempty"`
+}
+
+// LookupMatch is a found person with their place in the tree.
+type LookupMatch struct {
+	FoundPerson
+	Path []string `json:"path,omitempty"` // the names of the sites below ours, down to the person's
+}
+
+// UnansweredSite is a site that hasn't answered a lookup.
+type UnansweredSite struct {
+	Site   fusion.Site `json:"site"`   // the site's number
+	Name   string      `json:"name"`   // the site's name
+	Reason string      `json:"reason"` // one of: waiting, cut_off, thin_link, old_release, moved, out_of_tree
+}
+
+// FoundPerson is an entry of another site's address book.
+type FoundPerson struct {
+	Site fusion.Site `json:"site" cbor:"1,keyasint"` // the site that has the entry
+	// Unit is absent for somebody who is only in the address book.
+	Unit    fusion.Number `json:"unit,omitempty" cbor:"2,keyasint,omitempty"`
+	Name    string        `json:"name" cbor:"3,keyasint"`                        // the person's name
+	Kind    UnitKind      `json:"kind" cbor:"4,keyasint"`                        // the kind of unit
+	Org     string        `json:"org,omitempty" cbor:"5,keyasint,omitempty"`     // the organisation
+	Duty    string        `json:"duty,omitempty" cbor:"6,keyasint,omitempty"`    // the duty (职务)
+	Mobiles []string      `json:"mobiles,omitempty" cbor:"7,keyasint,omitempty"` // the telephone numbers
+}
+
+// Limits of the people that one lookup finds: at one site, and in all.
 const (
 	MaxFoundAtSite = 5
 	MaxFound       = 30
@@ -49,37 +88,7 @@ type LookupOwner struct {
 	Came Millis `cbor:"2,keyasint"`
 }
 
-func LookupKey(id fusion.ID) kv.Key { return table.Lookup.Named("l").ID(id) } // HeldLookup
-func LookupOwnersKey() kv.Key       { return table.Lookup.Named("o") }        // asking site, ID → LookupOwner
-func UntoldLookupsKey() kv.Key      { return table.Lookup.Named("u") }        // ID → since when answers wait here
-func ReaskingKey() kv.Key           { return table.Lookup.Named("r") }        // present after a change of the tree
-
-// LieApart compares both ways, so that nothing stays for ever after a clock was set back.
-func LieApart(a, b, atLeast Millis) bool { return max(a-b, b-a) >= atLeast }
-
-// Lookup is how far a search in the address books of the sites below has come.
-type Lookup struct {
-	ID     fusion.ID     `json:"id"`
-	People []LookupMatch `json:"people,omitempty"` // in the order of their arrival
-	More   bool          `json:"more,omitempty"`   // others may match too
-	Sites  int           `json:"sites"`            // how many sites are meant
-	// Unanswered are the sites whose answer isn't here, the highest first.
-	Unanswered []UnansweredSite `json:"unanswered,omitempty"`
-}
-
-// LookupMatch is a found person with their place in the tree.
-type LookupMatch struct {
-	FoundPerson
-	Path []string `json:"path,omitempty"` // the names of the sites below ours, down to the person's
-}
-
-// UnansweredSite is a site that hasn't answered a lookup.
-type UnansweredSite struct {
-	Site   fusion.Site `json:"site"`   // the site's number
-	Name   string      `json:"name"`   // the site's name
-	Reason string      `json:"reason"` // one of: waiting, cut_off, thin_link, old_release, moved, out_of_tree
-}
-
+// OwnLookup returns a lookup that a user has begun at this site.
 func OwnLookup(r kv.Source, id fusion.ID, user string) (HeldLookup, error) {
 	self, _ := kv.Get[Site](r, table.Site.Key())
 	if owner, there := kv.Get[LookupOwner](r, LookupOwnersKey().Site(self.Number).ID(id)); !there || owner.By != user {
@@ -111,7 +120,7 @@ func (v *View) Lookup(id fusion.ID, user string) (Lookup, error) {
 	})
 }
 
-// placeFound leaves out the people of sites that were cut out since they answered.
+// placeFound adds each person's path in the tree. It omits those whose sites are no longer below ours.
 func placeFound(r kv.Source, people []FoundPerson, names map[fusion.Site]string) (matches []LookupMatch) {
 	self, _ := kv.Get[Site](r, table.Site.Key())
 	province := TreeOf(r)
@@ -153,23 +162,12 @@ func unansweredSites(r kv.Source, pending tree.Set, names map[fusion.Site]string
 	return list
 }
 
-// FoundPerson is an entry of another site's address book.
-type FoundPerson struct {
-	Site fusion.Site `json:"site" cbor:"1,keyasint"` // the site that has the entry
-	// Unit is absent for somebody who is only in the address book.
-	Unit    fusion.Number `json:"unit,omitempty" cbor:"2,keyasint,omitempty"`
-	Name    string        `json:"name" cbor:"3,keyasint"`                        // the person's name
-	Kind    UnitKind      `json:"kind" cbor:"4,keyasint"`                        // the kind of unit
-	Org     string        `json:"org,omitempty" cbor:"5,keyasint,omitempty"`     // the organisation
-	Duty    string        `json:"duty,omitempty" cbor:"6,keyasint,omitempty"`    // the duty (职务)
-	Mobiles []string      `json:"mobiles,omitempty" cbor:"7,keyasint,omitempty"` // the telephone numbers
-}
-
 func (p FoundPerson) AsUnit() Unit {
 	return Unit{Number: p.Unit, Name: p.Name, Kind: p.Kind, Org: p.Org}
 }
 
-// Closeness is 0 unless the person has all words. A whole name or duty counts most: 镇长 comes before 副镇长.
+// Closeness scores how well a person matches the words of a search, and is 0 if a word is missing. A whole name
+// or duty scores 3, a part of one 2, and a deputy's title (副) 1. So 镇长 comes before 副镇长.
 func (p FoundPerson) Closeness(words []string) int {
 	own, score := search.Fold(p.Name+" "+p.Duty), 1
 	whole := strings.FieldsFunc(own, func(r rune) bool { return strings.ContainsRune(" ,;/()、兼", r) })
@@ -191,7 +189,7 @@ func (p FoundPerson) Closeness(words []string) int {
 // lookupDelay is how long a site gathers empty answers, unless all have come.
 const lookupDelay = Millis(2000)
 
-// LookupAnswer has the whole answers of some sites.
+// LookupAnswer has the complete answers of some sites.
 type LookupAnswer struct {
 	ID     fusion.ID     `cbor:"1,keyasint"`
 	Sites  tree.Set      `cbor:"2,keyasint"`
@@ -199,6 +197,7 @@ type LookupAnswer struct {
 	More   bool          `cbor:"4,keyasint,omitempty"`
 }
 
+// Add merges an answer into the lookup. People beyond the limits only set More.
 func (h *HeldLookup) Add(x LookupAnswer) {
 	h.Pending, h.Untold, h.More = h.Pending.Minus(x.Sites), h.Untold.Or(x.Sites), h.More || x.More
 	taken := make(map[fusion.Site]int)
@@ -214,6 +213,7 @@ func (h *HeldLookup) Add(x LookupAnswer) {
 	}
 }
 
+// DueLookups lists the lookups whose answers have waited for lookupDelay, and are to be passed up now.
 func DueLookups(r kv.Source, now Millis) (due []fusion.ID) {
 	kv.Each(r, UntoldLookupsKey(), nil, kv.Ascending, func(k kv.Key, since Millis) bool {
 		if LieApart(since, now, lookupDelay) {
@@ -224,8 +224,17 @@ func DueLookups(r kv.Source, now Millis) (due []fusion.ID) {
 	return due
 }
 
-// LookupsDue reports whether a RelayTaking without letters would pass on answers that have waited long enough, or
+// LookupsDue reports whether an empty RelayTaking command would pass on answers that have waited long enough, or
 // look for questions to repeat.
 func (v *View) LookupsDue(now Millis) (bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) bool { return len(DueLookups(r, now)) > 0 || kv.Has(r, ReaskingKey()) })
 }
+
+func LookupKey(id fusion.ID) kv.Key { return table.Lookup.Named("l").ID(id) } // HeldLookup
+func LookupOwnersKey() kv.Key       { return table.Lookup.Named("o") }        // asking site, ID → LookupOwner
+func UntoldLookupsKey() kv.Key      { return table.Lookup.Named("u") }        // ID → since when answers wait here
+func ReaskingKey() kv.Key           { return table.Lookup.Named("r") }        // present after a change of the tree
+
+// LieApart reports whether two times differ by at least a duration. It compares both ways, so that nothing waits for
+// ever after a clock was set back.
+func LieApart(a, b, atLeast Millis) bool { return max(a-b, b-a) >= atLeast }

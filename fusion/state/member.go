@@ -12,11 +12,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-func MemberSetsKey(group fusion.Number) kv.Key {
-	return table.Edit.Named(table.MemberSetTag).Number(group)
-}
-
-func MemberBatchesKey() kv.Key { return table.Tree.Named("J") } // group → batch[AddOp]
+// This file has three things about the members of groups: who may become one, members of far sites whose names haven't
+// come here, and how sites merge concurrent changes to a shared group's members.
 
 // MembersMove takes units out of one group and into another, all or none. One of the groups may be 0.
 type MembersMove struct {
@@ -57,28 +54,8 @@ func (v *View) LeftOut(group fusion.Number) ([]fusion.Number, error) {
 	})
 }
 
-// unsharedMembers lists the members of one of our groups whose sites don't have it.
-func unsharedMembers(r kv.Source, group fusion.Number) (units []fusion.Number) {
-	if kv.Has(r, table.Copy.Of(group)) {
-		return nil
-	}
-	var site fusion.Site
-	lacksIt := false
-	for _, k := range kv.Keys(r, table.Member.Of(group), kv.NoLimit) {
-		n := k.LastNumber()
-		if n.Site() != site {
-			site = n.Site()
-			lacksIt = site != group.Site() && !SharedBy(r, group, site) && PeerOf(r, site).Enrolled()
-		}
-		if lacksIt {
-			units = append(units, n)
-		}
-	}
-	return units
-}
-func NamesAskedKey(group fusion.Number) kv.Key { return table.Tree.Named("W").Number(group) } // NamesAsked
-
-// NamesAsked exists from the time when somebody here first needed a group's names.
+// NamesAsked lists the sites that were asked for the names of a group's members. It exists once somebody here has
+// needed those names.
 type NamesAsked struct {
 	Sites tree.Set `cbor:"1,keyasint"`
 }
@@ -129,13 +106,12 @@ func (v *View) GroupsLackingNames() ([]fusion.Number, error) {
 	})
 }
 
-// A far site's member may be known here only by number. Readers get a unit all the same,
-// whose name is its number, so that no list or count leaves anybody out.
-
+// IsUnnamed reports whether a member of another site is known here only by number.
 func IsUnnamed(r kv.Source, n fusion.Number) bool {
 	return !kv.Has(r, table.Unit.Of(n)) && kv.Any(r, table.Membership.Of(n))
 }
 
+// UnnamedUnit stands in for such a member, with its number as its name, so that no list or count leaves it out.
 func UnnamedUnit(n fusion.Number) Unit { return Unit{Number: n, Name: n.String(), Kind: PersonUnit} }
 
 // UnitOrUnnamed returns a unit, also if only its number is known.
@@ -214,12 +190,14 @@ type MemberSet struct {
 	Gone []MemberRemoval `cbor:"2,keyasint,omitempty"`
 }
 
+// MemberRemoval is a removed addition, known by its tag.
 type MemberRemoval struct {
 	_    struct{} `cbor:",toarray"`
 	Tag  fusion.ID
 	From Stamp
 }
 
+// AddOp is one addition as it travels between sites.
 type AddOp struct {
 	_        struct{} `cbor:",toarray"`
 	Unit     fusion.Number
@@ -232,10 +210,11 @@ type AddOp struct {
 // Changes of members go through the group's home. If that stays silent, a site tells the others of its additions
 // itself, or their orders would be green without those people. Removals can wait.
 
+// awaitHomeFor is how long a site waits for a group's home site to repeat (echo) its addition of a member. Then it
+// tells the other sites itself, or their orders would look fully confirmed without that person. Removals can wait.
 const awaitHomeFor = Millis(10_000)
 
-func UnechoedKey() kv.Key { return table.Tree.Named("U") } // group → when we added a member
-
+// OverdueEchoes lists the groups whose home site hasn't repeated our addition within awaitHomeFor.
 func OverdueEchoes(r kv.Source, now Millis) (groups []fusion.Number) {
 	kv.Each(r, UnechoedKey(), nil, kv.Ascending, func(k kv.Key, added Millis) bool {
 		if max(now-added, added-now) >= awaitHomeFor { // the clock may have been set back
@@ -245,3 +224,32 @@ func OverdueEchoes(r kv.Source, now Millis) (groups []fusion.Number) {
 	})
 	return groups
 }
+
+func MemberSetsKey(group fusion.Number) kv.Key {
+	return table.Edit.Named(table.MemberSetTag).Number(group)
+}
+
+func MemberBatchesKey() kv.Key { return table.Tree.Named("J") } // group → batch[AddOp]
+
+// unsharedMembers lists the members of one of our groups whose sites don't have it.
+func unsharedMembers(r kv.Source, group fusion.Number) (units []fusion.Number) {
+	if kv.Has(r, table.Copy.Of(group)) {
+		return nil
+	}
+	var site fusion.Site
+	lacksIt := false
+	for _, k := range kv.Keys(r, table.Member.Of(group), kv.NoLimit) {
+		n := k.LastNumber()
+		if n.Site() != site {
+			site = n.Site()
+			lacksIt = site != group.Site() && !SharedBy(r, group, site) && PeerOf(r, site).Enrolled()
+		}
+		if lacksIt {
+			units = append(units, n)
+		}
+	}
+	return units
+}
+func NamesAskedKey(group fusion.Number) kv.Key { return table.Tree.Named("W").Number(group) } // NamesAsked
+
+func UnechoedKey() kv.Key { return table.Tree.Named("U") } // group → when we added a member

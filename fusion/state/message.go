@@ -13,6 +13,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// This file derives a Message (see model.go) from its command, finds messages by when they came to this site, and names
+// the states of receipts. A message is late if it came long after its stamp, as over a link that was down.
+
 // MessageOf returns the message that a command will post, without its Seq.
 func MessageOf(cmd command.Command) (Message, error) {
 	var m Message
@@ -33,18 +36,10 @@ func MessageOf(cmd command.Command) (Message, error) {
 	return m, nil
 }
 
-// FirstTemporary is the lowest local number of a temporary group.
-const FirstTemporary = 9000
-
+// MessageBySeq returns the message that this site accepted under a sequence number.
 func MessageBySeq(r kv.Source, seq uint64) (Message, bool) {
 	return kv.Get[Message](r, table.Message.OfID(kv.IDAt(r, table.MessageSeq.Seq(seq))))
 }
-
-// A review asks when this site learned of a message. Another site's has only its writer's time. Our own are filed by
-// their stamps, which stand still in the future after a clock was set back.
-
-func MessageCameKey(id fusion.ID) kv.Key { return table.MessageCame.Named("m").ID(id) }
-func MessagesCameKey() kv.Key            { return table.MessageCame.Named("t") }
 
 func LateMessagesKey(to fusion.Number) kv.Key { return table.MessageCame.Named("l").Number(to) }
 
@@ -63,13 +58,15 @@ func loadMessage(s kv.Source, _ kv.Key, id []byte) (Message, bool) {
 	return kv.Get[Message](s, table.Message.OfID(fusion.ID(id)))
 }
 
-// MessageCame returns when a message came. It is 0 for most of ours, and for those that an older release took.
+// MessageCame returns when this site learned of a message, for reviews. Its own times may not tell: they are from
+// another site's clock, or from one that was ahead. It is 0 for most of our messages, and for those that an older
+// release stored.
 func (v *View) MessageCame(id fusion.ID) (Millis, error) {
 	at, _, err := kv.Find[Millis](v.r, MessageCameKey(id))
 	return at, err
 }
 
-// EachMessageCame visits the messages that have such a time, in that order, until visit returns false.
+// EachMessageCame visits the messages that have a MessageCame, in that order, until visit returns false.
 func (v *View) EachMessageCame(from Millis, visit func(came Millis, m Message) bool) error {
 	return oldest(v, MessagesCameKey(), from, table.Message.OfID, visit)
 }
@@ -85,28 +82,6 @@ const MaxFileName = 255
 
 // Long reports whether release 0.1 would refuse the message's text.
 func (m Message) Long() bool { return len(m.Text) > MaxText }
-
-// Plea marks a message to the desks that reads like a call for help. People who type one choose no precedence.
-type Plea struct {
-	ReadBy string `json:"read_by,omitempty"` // the dispatcher who read it first
-}
-
-// Unclear marks a text to the duty room that wasn't wholly understood, and has no words of distress.
-type Unclear struct {
-	ReadBy string `json:"read_by,omitempty"` // the dispatcher who read it first
-}
-
-// PleaOf marks a message by its words. One without a verdict is also marked if the duty room must sign for it.
-func PleaOf(m Message) *Plea {
-	if m.Outside == nil && (m.InDistress() || (m.Verdict == "" && m.DutyRoom && m.Sign)) {
-		return &Plea{}
-	}
-	return nil
-}
-
-func (u User) Dispatches() bool {
-	return slices.Contains(u.Roles, fusion.Dispatcher) || slices.Contains(u.Roles, fusion.Commander)
-}
 
 var receiptNames = [...]string{Accepted: "accepted", Delivered: "delivered", Read: "read", Signed: "signed"}
 
@@ -139,5 +114,8 @@ func (s *ReceiptState) UnmarshalText(text []byte) error {
 	}
 	return fmt.Errorf("%.20q is no state of a receipt: use delivered, read or signed", text)
 }
+
+func MessageCameKey(id fusion.ID) kv.Key { return table.MessageCame.Named("m").ID(id) }
+func MessagesCameKey() kv.Key            { return table.MessageCame.Named("t") }
 
 func ReceiptBatchesKey() kv.Key { return table.Tree.Named("K") } // message → batch of its recipients

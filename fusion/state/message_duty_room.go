@@ -8,6 +8,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// Three kinds of message wait until a dispatcher has read them: texts from outside, pleas, and unclear texts. This file
+// has their marks, and lists the unread ones.
+
 // Outside marks a message that came as a text by SMS, satellite telephone or Beidou. It may be a call for help,
 // so it is accepted from anybody. The message's From is 0 if the sender has no unit.
 type Outside struct {
@@ -16,6 +19,25 @@ type Outside struct {
 	// Texts counts the texts in the message. There are several only in a flood, maybe of several strangers.
 	Texts  int    `json:"texts,omitempty"`
 	ReadBy string `json:"read_by,omitempty"` // the dispatcher who read it first
+}
+
+// Plea marks a message to the desks that reads like a call for help. People who type one choose no precedence.
+type Plea struct {
+	ReadBy string `json:"read_by,omitempty"` // the dispatcher who read it first
+}
+
+// Unclear marks a text to the duty room that wasn't wholly understood, and has no words of distress.
+type Unclear struct {
+	ReadBy string `json:"read_by,omitempty"` // the dispatcher who read it first
+}
+
+// PleaOf returns a Plea if a message's words call for help, and otherwise nil. A message without a verdict is also a
+// plea if the duty room must sign for it. A text from outside never is: it has its own mark.
+func PleaOf(m Message) *Plea {
+	if m.Outside == nil && (m.InDistress() || (m.Verdict == "" && m.DutyRoom && m.Sign)) {
+		return &Plea{}
+	}
+	return nil
 }
 
 // DeskReader returns the field that names the first dispatcher who read a message, or nil if it has none.
@@ -31,8 +53,8 @@ func (m Message) DeskReader() *string {
 	return nil
 }
 
-// WaitsForReader reports whether a message needs a human, and no dispatcher has read it. A text from outside
-// needs one unless it is routine, which its gateway makes it only if it was understood.
+// WaitsForReader reports whether a message needs a human, and no dispatcher has read it. A routine text from outside
+// needs none: its gateway gives that precedence only to texts that were understood.
 func (m Message) WaitsForReader() bool {
 	return m.DeskReader() != nil && !m.ReadAtDesk() && (m.Outside == nil || m.Precedence != fusion.Routine)
 }
@@ -43,7 +65,7 @@ func (m Message) ReadAtDesk() bool {
 	return reader != nil && *reader != ""
 }
 
-// UnreadTexts gives a page of AllUnreadTexts. It begins after the message with that Seq.
+// UnreadTexts returns at most limit of AllUnreadTexts, beginning after the message with that Seq.
 func (v *View) UnreadTexts(after uint64, limit int) ([]Message, error) {
 	return kv.Ask(v.r, func(r kv.Source) (out []Message) {
 		kv.Scan(r, table.UnreadText.Key(), table.UnreadText.Seq(after+1), kv.Ascending, func(_ kv.Key, id []byte) bool {

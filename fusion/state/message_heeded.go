@@ -10,7 +10,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// MustBeHeeded reports whether no chatter may bury a message: it is to be signed for, is flash, or is an order's.
+// This file finds the messages that a person must not miss, and those that overtake them. A text may be shown or read
+// out late, and must not send people to a place that a later text has ruled out. So inboxes and call lists collect a
+// person's later texts (followers), and Overtakers picks those that may supersede it.
+
+// MustBeHeeded reports whether a message is too important to get lost among later ones: it must be signed for, has
+// flash precedence or above, or is an order's text.
 func (m Message) MustBeHeeded() bool {
 	return m.Sign || m.Precedence.Above(fusion.Immediate) || !m.Order.IsZero()
 }
@@ -45,6 +50,7 @@ func heededSince(s kv.Source, to fusion.Number, since Millis) (list []Message) {
 	return list
 }
 
+// fromStamp returns the key from which to scan an index that is sorted by stamp, to begin at a time.
 func fromStamp(prefix kv.Key, since Millis) kv.Key {
 	return slices.Clone(prefix).U64(uint64(max(since, 0)) << HLCCounterBits)
 }
@@ -56,10 +62,7 @@ func loadHeeded(to fusion.Number) func(kv.Source, kv.Key, []byte) (Message, bool
 	}
 }
 
-// A text may be shown or read out late. It must not send people to a place that a later one has ruled out. Inboxes
-// and call lists collect a person's later texts, and Overtakers decides for both.
-
-// Follower is a text that a person has got, and that may overtake earlier ones.
+// Follower is a message that a person has got, and that may overtake earlier ones.
 type Follower struct {
 	Message
 	IsOwn bool // otherwise the person only listens in its groups, and it counts only for those groups' texts
@@ -80,8 +83,8 @@ func DateCallOffs(oldestFirst []Follower) {
 	}
 }
 
-// Overtakers visits the indexes of the followers that may have overtaken a text, the newest first. A repetition of
-// the text counts only after a different one, which it takes back.
+// Overtakers visits the indexes of the followers that may have overtaken a text, the newest first. A follower with the
+// same words counts only if a different one came between them.
 func Overtakers(text Message, oldestFirst []Follower) iter.Seq[int] {
 	return func(yield func(int) bool) {
 		first := sort.Search(len(oldestFirst), func(i int) bool { return oldestFirst[i].At >= text.At })
@@ -96,8 +99,9 @@ func Overtakers(text Message, oldestFirst []Follower) iter.Seq[int] {
 	}
 }
 
-// follows reports whether it is newer than a text, as real, and for the same person. Under an order that stands, the
-// call-off of an earlier one would read as its own.
+// follows reports whether f can overtake a text: it is newer, is meant for the same person, and both are real or both
+// an exercise's. The call-off of an earlier order can't overtake an order, since people would take it for that order's
+// end.
 func (f *Follower) follows(text *Message) bool {
 	isNewer := f.At > text.At || (f.At == text.At && text.Seq != 0 && f.Seq > text.Seq)
 	isSame := f.ID == text.ID || (!f.Order.IsZero() && f.Order == text.Order)

@@ -8,6 +8,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// Only somebody with an account can be shown a message. This file says which devices a unit has, and which recipients
+// at other sites have missed a message for that reason.
+
 // Devices is the set of device kinds by which a unit can be reached.
 type Devices uint8
 
@@ -22,6 +25,7 @@ const (
 // Has reports whether the set includes a kind of device.
 func (d Devices) Has(device Devices) bool { return d&device != 0 }
 
+// DevicesOf returns the kinds of device that a unit has.
 func DevicesOf(r kv.Source, u Unit) (d Devices) {
 	if len(kv.Keys(r, table.UserOfUnit.Of(u.Number), 1)) > 0 {
 		d |= HasAccount

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"slices"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -8,12 +9,20 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-func MemberKey(group, unit fusion.Number) kv.Key      { return table.Member.Of(group).Number(unit) }
-func ReceiptKey(m fusion.ID, to fusion.Number) kv.Key { return table.Receipt.OfID(m).Number(to) }
+// This file declares the basic objects of the record: groups, units, users, positions, messages, alerts, bursts, calls,
+// audit entries and events. The API serves most of them as they are, and takes its descriptions from these comments.
 
 // Millis is a time in milliseconds since 1970-01-01 UTC. It comes from the command that sets it, never from
 // the clock of the node that applies the command.
 type Millis int64
+
+// MillisOf converts a time. The zero time becomes 0.
+func MillisOf(t time.Time) Millis {
+	if t.IsZero() {
+		return 0
+	}
+	return Millis(t.UnixMilli())
+}
 
 // GroupKind says how a group's floor works.
 type GroupKind string
@@ -87,6 +96,11 @@ type User struct {
 	// Epoch is raised to end all sessions of the user. Only Apply sets it.
 	Epoch    uint64 `json:"-" cbor:"epoch"`
 	Revision uint64 `json:"revision"` // as last read; 0 in a request makes a new one
+}
+
+// Dispatches reports whether the user is a dispatcher or a commander.
+func (u User) Dispatches() bool {
+	return slices.Contains(u.Roles, fusion.Dispatcher) || slices.Contains(u.Roles, fusion.Commander)
 }
 
 // UserSecret holds a user's credentials. They appear in no event.
@@ -363,10 +377,5 @@ type Event struct {
 	Data any    `json:"data,omitempty"` // the object after this change; nil if Gone
 }
 
-// MillisOf converts a time. The zero time becomes 0.
-func MillisOf(t time.Time) Millis {
-	if t.IsZero() {
-		return 0
-	}
-	return Millis(t.UnixMilli())
-}
+func MemberKey(group, unit fusion.Number) kv.Key      { return table.Member.Of(group).Number(unit) }
+func ReceiptKey(m fusion.ID, to fusion.Number) kv.Key { return table.Receipt.OfID(m).Number(to) }

@@ -22,7 +22,7 @@ type MumbleDevice struct {
 	Channel fusion.Number `json:"channel,omitempty"` // the group that its key last talked in
 }
 
-// MumbleChannel notes the group that a device's key talks in, so that any node can put it there again.
+// MumbleChannel notes the group that a device's push-to-talk key talks in, so that any node can put it there again.
 type MumbleChannel struct {
 	Device fusion.ID     `json:"device"`
 	Group  fusion.Number `json:"group"`
@@ -31,10 +31,7 @@ type MumbleChannel struct {
 // MaxMumbleDevices limits the devices of one user.
 const MaxMumbleDevices = 16
 
-func MumbleKey(id fusion.ID) kv.Key      { return table.Mumble.Named("d").ID(id) }
-func MumbleSecretKey(hash []byte) kv.Key { return table.Mumble.Named("s").Text(string(hash)) }
-func MumbleUserKey(user string) kv.Key   { return table.Mumble.Named("u").Text(user + "/") }
-
+// PhoneEnded reports whether the device came from an enrolled phone that has ended, or changed its user.
 func (d MumbleDevice) PhoneEnded(r kv.Source, now Moment) bool {
 	if d.Phone.IsZero() {
 		return false
@@ -43,6 +40,7 @@ func (d MumbleDevice) PhoneEnded(r kv.Source, now Moment) bool {
 	return !there || p.User != d.User || p.Ended(now.AsOf(p.At)) != 0
 }
 
+// MumbleDevicesOf lists all of a user's devices, including those whose phone has ended.
 func MumbleDevicesOf(r kv.Source, user string) (list []MumbleDevice) {
 	for _, k := range kv.Keys(r, MumbleUserKey(user), kv.NoLimit) {
 		d, _ := kv.Get[MumbleDevice](r, MumbleKey(k.LastID()))
@@ -82,3 +80,7 @@ func (v *View) MumbleDevice(id fusion.ID, now Millis) (MumbleDevice, error) {
 func (v *View) MumbleDeviceID(hash []byte) (fusion.ID, error) {
 	return one[fusion.ID](v, MumbleSecretKey(hash), "mumble_device_unknown", "device")
 }
+
+func MumbleKey(id fusion.ID) kv.Key      { return table.Mumble.Named("d").ID(id) }
+func MumbleSecretKey(hash []byte) kv.Key { return table.Mumble.Named("s").Text(string(hash)) }
+func MumbleUserKey(user string) kv.Key   { return table.Mumble.Named("u").Text(user + "/") }

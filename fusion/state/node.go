@@ -2,6 +2,22 @@ package state
 
 import "github.com/guantong-net/guantong/fusion/state/table"
 
+// Node is one node of the site (节点), as the record knows it. Raft's configuration decides who votes; the
+// leader keeps the two in agreement.
+type Node struct {
+	ID      string   `json:"node"`           // the node's name
+	Address string   `json:"address"`        // host:port of the node port
+	Role    NodeRole `json:"role"`           // whether it votes
+	Wish    NodeWish `json:"wish,omitempty"` // the change that was requested for it
+	// Key is the SHA-256 of its public key in hexadecimal. It is empty for the first node.
+	Key   string `json:"key,omitempty"`
+	Since Millis `json:"since"` // when it joined
+	// Console is the address for clients that the node has announced: "https://host:port".
+	Console  string   `json:"console,omitempty"`
+	Media    []string `json:"media,omitempty"` // host:port of browsers' speech
+	Revision uint64   `json:"revision"`        // rises with each change
+}
+
 // NodeRole is a node's role in the site's quorum.
 type NodeRole string
 
@@ -22,22 +38,6 @@ const (
 	WishDrain  NodeWish = "drain"  // follow the log, but neither vote nor lead, before a shutdown
 	WishRemove NodeWish = "remove" // leave the site
 )
-
-// Node is one node of the site (节点), as the record knows it. Raft's configuration decides who votes; the
-// leader keeps the two in agreement.
-type Node struct {
-	ID      string   `json:"node"`           // the node's name
-	Address string   `json:"address"`        // host:port of the node port
-	Role    NodeRole `json:"role"`           // whether it votes
-	Wish    NodeWish `json:"wish,omitempty"` // the change that was requested for it
-	// Key is the SHA-256 of its public key in hexadecimal. It is empty for the first node.
-	Key   string `json:"key,omitempty"`
-	Since Millis `json:"since"` // when it joined
-	// Console is the address for clients that the node has announced: "https://host:port".
-	Console  string   `json:"console,omitempty"`
-	Media    []string `json:"media,omitempty"` // host:port of browsers' speech
-	Revision uint64   `json:"revision"`        // rises with each change
-}
 
 // NodeAddresses is a node's own report of the addresses at which clients reach it.
 type NodeAddresses struct {

@@ -13,6 +13,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
+// A warning is a series of messages: its first issue, updates, and a cancellation. Each of them is one Notice. A call
+// list is a Notice too: people are called without a warning. An outlet takes a whole warning for the public or another
+// system, as a broadcast does.
+
 // Notice is something that must reach people, with evidence for each: one message of a warning (预警), or a
 // call list (叫应). See fusion/notify/DESIGN.md.
 type Notice struct {
@@ -89,6 +93,7 @@ const (
 	NoticeTest      NoticeEnd = "test"    // a test message is stored, but goes to nobody
 )
 
+// Valid reports whether e is one of the causes above.
 func (e NoticeEnd) Valid() bool {
 	return slices.Contains([]NoticeEnd{NoticeReplaced, NoticeCancelled, NoticeExpired, NoticeStopped, NoticeDone, NoticeTest}, e)
 }
@@ -133,8 +138,8 @@ func OwnWarningID(s fusion.Site, id fusion.ID) warning.ID {
 	return warning.ID{Sender: OwnSender + SiteName(s), Identifier: id.String()}
 }
 
-// NoticeID returns the ID of a warning's notice. It follows from the warning, so that a message is one notice
-// by whatever ways it arrives.
+// NoticeID returns the ID of a warning's notice. It is derived from the warning, so that copies which arrive by
+// different ways become one notice.
 func NoticeID(w warning.Warning) fusion.ID {
 	if id, err := fusion.ParseID(w.ID.Identifier); err == nil && !id.IsZero() && strings.HasPrefix(w.ID.Sender, OwnSender) {
 		return id
@@ -172,18 +177,13 @@ func (n Notice) Part(i int) warning.Part {
 // WarningAuthor names the unit that writes a site's warnings where they go as messages.
 const WarningAuthor = "预警发布" // "warning issuer"
 
-// In this file a message is one message of a warning: its first issue, an update or a cancellation. A notice
-// is "watched" (Watched != 0) if a site below distributes it, and only shows it to us.
-
-func NoticeKey(id fusion.ID) kv.Key { return table.Notice.Named("n").ID(id) }
-
 // NoticeEnding ends a notice.
 type NoticeEnding struct {
 	ID    fusion.ID `json:"id"`
 	Cause NoticeEnd `json:"cause"`
 }
 
-// Files lists the stored files that a notice names.
+// Files lists the stored files that a notice refers to.
 func (n Notice) Files() (list []Attachment) {
 	for _, a := range []*Attachment{n.Recording, n.Original} {
 		if a != nil {
@@ -216,8 +216,8 @@ type NoticeOutlet struct {
 // OrderFollowed is why an all-clear isn't announced in a group that got an order meanwhile. That is no failure.
 const OrderFollowed = "order_followed"
 
-// OutletStep claims an attempt or, with an outcome, ends it. A claim fails if there was another attempt since
-// After.
+// OutletStep claims an attempt to publish or announce a notice or, with an outcome, ends it. A claim fails if there was
+// another attempt since After.
 type OutletStep struct {
 	Notice     fusion.ID `json:"notice"`
 	Attempt    Attempt   `json:"attempt"`
@@ -227,3 +227,5 @@ type OutletStep struct {
 
 // MaxOutletReferences limits the references of one outlet for one notice.
 const MaxOutletReferences = 256
+
+func NoticeKey(id fusion.ID) kv.Key { return table.Notice.Named("n").ID(id) }

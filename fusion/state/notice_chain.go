@@ -9,8 +9,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// MaxEarlier limits how far back the messages of a warning are followed.
-const MaxEarlier = 64
+// The messages of a warning form a chain: each update or cancellation is a Notice that replaces earlier ones. This file
+// follows that chain, and finds the other warnings that an all-clear must not contradict.
 
 // EachEarlier visits the messages that a notice replaces, the latest first. If visit returns true for a
 // message, the messages which that one replaces are visited too.
@@ -37,7 +37,10 @@ func (v *View) EachEarlier(n Notice, visit func(Notice) (bool, error)) error {
 	return nil
 }
 
-// AnyEarlier reports whether a notice follows a message that matches.
+// MaxEarlier limits how far back the messages of a warning are followed.
+const MaxEarlier = 64
+
+// AnyEarlier reports whether any message that a notice replaces, directly or not, matches.
 func (v *View) AnyEarlier(n Notice, matches func(Notice) bool) (found bool, _ error) {
 	err := v.EachEarlier(n, func(old Notice) (bool, error) {
 		found = found || matches(old)
@@ -56,7 +59,7 @@ func (v *View) OnlyForNamed(n Notice) (bool, error) {
 	return !wasWider, err
 }
 
-// MaxFollowed limits the messages that are followed from a cancellation.
+// MaxFollowed limits the messages that one walk along a warning's chain visits.
 const MaxFollowed = 64
 
 // NewerWarnings lists the warnings in force that contradict a cancellation or an expiry: later ones for the
@@ -103,8 +106,8 @@ func (n Notice) asGraveAs(other Notice) bool {
 	})
 }
 
-// cameAfter goes by the sender's clock if both have one sender, since a link may bring them in any order.
-// The clocks of two senders may differ.
+// cameAfter reports whether n is later than other. With one sender it compares the times of sending, since links may
+// reorder messages. With two it compares the arrivals, since their clocks may differ.
 func (n Notice) cameAfter(other Notice) bool {
 	sameSender := other.Warning != nil && other.Warning.ID.Sender == n.Warning.ID.Sender
 	if sameSender && !other.Warning.ID.Sent.Equal(n.Warning.ID.Sent) {

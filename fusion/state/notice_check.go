@@ -9,6 +9,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
+// This file checks warnings and call rules before they enter the record.
+
 // Limits of a notice.
 const (
 	MaxWarningSize = 48 << 10 // octets of an encoded warning

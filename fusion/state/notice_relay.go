@@ -6,7 +6,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-func UnaskedWarningsKey() kv.Key { return table.Tree.Named("H") } // unaskedWarnings
+// This file has what travels between sites for a notice: the notice goes down the tree, and the evidence of who got it
+// comes up. A notice's list has its recipients, each with their evidence.
 
 // NoticeOp carries a notice down the tree of sites, or up when somebody is overdue.
 type NoticeOp struct {
@@ -23,6 +24,7 @@ type NoticeOp struct {
 	Return *NoticeReturn `cbor:"8,keyasint,omitempty"`
 }
 
+// NoticeID returns the ID of the notice that the op carries.
 func (x NoticeOp) NoticeID() fusion.ID {
 	if x.Warning != nil {
 		return NoticeID(x.Warning.Warning)
@@ -47,7 +49,7 @@ const CutSiteCountsFor = Millis(30 * 24 * 3600e3)
 // changed recipients themselves. The changes of a list are numbered, and an uplink notes how far each form
 // was sent.
 
-// Uplink says how far a site above knows a notice's list.
+// Uplink says how much of a notice's evidence was sent to a site above.
 type Uplink struct {
 	Site fusion.Site `cbor:"1,keyasint"`
 	Told uint64      `cbor:"2,keyasint,omitempty"` // the last change whose recipient was sent
@@ -96,6 +98,7 @@ func (v *View) ListWasLost(n Notice) (bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) bool { return ListWasLost(r, n) })
 }
 
+// ListWasLost is View.ListWasLost within a command or a query.
 func ListWasLost(r kv.Source, n Notice) bool { return n.Listed == 0 && olderThanRestore(r, n) }
 
 // OlderThanRestore reports whether a warning was issued before the site's restore. It may then have reached more
@@ -109,3 +112,7 @@ func olderThanRestore(r kv.Source, n Notice) bool {
 	restore, restored := kv.Get[Recovery](r, table.Recovery.Seq(site.Incarnation))
 	return restored && n.Kind.Warns() && n.Watched == 0 && MillisOf(n.Warning.ID.Sent) < restore.At
 }
+
+// UnaskedWarningsKey holds the warnings about which the sites above are still to be asked: see
+// apply/notices/catch_up.go.
+func UnaskedWarningsKey() kv.Key { return table.Tree.Named("H") }

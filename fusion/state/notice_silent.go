@@ -12,6 +12,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// The issuer of a notice must see where it isn't getting through. Each site below reports a tally, its count of
+// recipients. This file finds the sites that are silent (no tally), late, have ended the notice, have sent no names, or
+// have stalled.
+
 // SentSite is a site to which a notice was sent, from here or from a site below.
 type SentSite struct {
 	Site fusion.Site `json:"site" cbor:"1,keyasint"` // the site's number
@@ -28,6 +32,30 @@ func (v *View) SilentSites(n Notice) ([]SentSite, error) {
 	})
 }
 
+// SilentSites lists the sites that were sent a notice, from here or from a site below, and have reported no tally.
+func SilentSites(r kv.Source, n Notice) []SentSite {
+	var list []SentSite
+	for _, s := range n.Below {
+		name := PeerOf(r, s).Name
+		if name == "" {
+			name = formerSiteName(r, s)
+		}
+		list = append(list, SentSite{Site: s, Name: name})
+	}
+	list = append(list, kv.List[SentSite](r, ListKey(n.ID, SilentSiteTag))...)
+	slices.SortStableFunc(list, func(a, b SentSite) int { return cmp.Compare(a.Site, b.Site) })
+	list = slices.CompactFunc(list, func(a, b SentSite) bool { return a.Site == b.Site })
+	self, _ := kv.Get[Site](r, table.Site.Key())
+	t := TreeOf(r)
+	// Above also lists a parent to which we have escalated our own warning, and that one warns nobody.
+	fromAbove := len(n.Above) > 0 && strings.HasSuffix(n.By, ForeignName("", n.Above[0]))
+	return slices.DeleteFunc(list, func(s SentSite) bool {
+		// A site that has moved answers its new parent, if that lies below the site that warned us.
+		moved := fromAbove && t.Members.Has(s.Site) && !t.Within(s.Site, self.Number) && t.Within(s.Site, n.Above[0])
+		return moved || kv.Has(r, SiteTallyKey(n.ID, s.Site))
+	})
+}
+
 // cutWhileWarning lists the sites that were cut out before all their people had confirmed. Nobody calls the rest.
 func cutWhileWarning(r kv.Source, n Notice) (list []SentSite) {
 	seen := TreeOf(r).Listed
@@ -41,12 +69,12 @@ func cutWhileWarning(r kv.Source, n Notice) (list []SentSite) {
 	return list
 }
 
-// withSitesBehind adds the branches below silent sites, since nobody reports those.
+// withSitesBehind adds the sites below the silent ones that the notice is meant for, since nobody reports those.
 func withSitesBehind(r kv.Source, n Notice, list []SentSite) []SentSite {
 	if len(list) == 0 || n.Warning == nil {
 		return list
 	}
-	messages := []Notice{n} // a lifting has no area, and goes wherever its warning went
+	messages := []Notice{n} // a cancellation has no area, and goes wherever its warning went
 	for _, id := range n.Replaces {
 		old, _ := kv.Get[Notice](r, NoticeKey(id))
 		messages = append(messages, old)
@@ -121,29 +149,6 @@ func (v *View) UnlistedSites(id fusion.ID) (unlisted []SiteTally, err error) {
 	return unlisted, err
 }
 
-func SilentSites(r kv.Source, n Notice) []SentSite {
-	var list []SentSite
-	for _, s := range n.Below {
-		name := PeerOf(r, s).Name
-		if name == "" {
-			name = formerSiteName(r, s)
-		}
-		list = append(list, SentSite{Site: s, Name: name})
-	}
-	list = append(list, kv.List[SentSite](r, ListKey(n.ID, SilentSiteTag))...)
-	slices.SortStableFunc(list, func(a, b SentSite) int { return cmp.Compare(a.Site, b.Site) })
-	list = slices.CompactFunc(list, func(a, b SentSite) bool { return a.Site == b.Site })
-	self, _ := kv.Get[Site](r, table.Site.Key())
-	t := TreeOf(r)
-	// Above also lists a parent to which we have escalated our own warning, and that one warns nobody.
-	fromAbove := len(n.Above) > 0 && strings.HasSuffix(n.By, ForeignName("", n.Above[0]))
-	return slices.DeleteFunc(list, func(s SentSite) bool {
-		// A site that has moved answers its new parent, if that lies below the site that warned us.
-		moved := fromAbove && t.Members.Has(s.Site) && !t.Within(s.Site, self.Number) && t.Within(s.Site, n.Above[0])
-		return moved || kv.Has(r, SiteTallyKey(n.ID, s.Site))
-	})
-}
-
 const (
 	// stalledAfter is how long a site below may send nothing to its waiting recipients.
 	stalledAfter = Millis(45_000)
@@ -164,8 +169,6 @@ type SiteProgress struct {
 	Moved     Millis `cbor:"1,keyasint,omitempty"` // by our clock, when it last listed or sent more
 	Obstacles Tally  `cbor:"2,keyasint"`           // of the recipients that it has sent us
 }
-
-func SiteProgressKey(id fusion.ID, s fusion.Site) kv.Key { return ListKey(id, "b").Site(s) }
 
 // Waiting counts the people to whom nothing was sent, and for whom no obstacle is known. Bounced people count
 // both as Sent and as Unreachable, so they are added back once.
@@ -209,3 +212,5 @@ func forgottenSends(r kv.Source, notice fusion.ID, s SiteTally) int {
 	}
 	return max(0, sent-s.Sent)
 }
+
+func SiteProgressKey(id fusion.ID, s fusion.Site) kv.Key { return ListKey(id, "b").Site(s) }

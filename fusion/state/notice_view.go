@@ -9,6 +9,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
+// This file has the queries for notices, their recipients, and their tallies, which count the recipients by progress.
+
 // Notice returns a notice.
 func (v *View) Notice(id fusion.ID) (Notice, error) {
 	return one[Notice](v, NoticeKey(id), "notice_unknown", "warning or call list")

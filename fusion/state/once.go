@@ -6,6 +6,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// This file has the bookkeeping that every command does: the record's counters, and the outcome of each request ID.
+
 // Counters is the record that every command reads and writes.
 type Counters struct {
 	Event   uint64 `cbor:"1,keyasint"`           // last event
@@ -26,7 +28,7 @@ type Counters struct {
 	Provisional Provisional `cbor:"13,keyasint,omitzero"`
 }
 
-// Outcome is the stored result of a request ID.
+// Outcome is the stored result of a request ID. A repeated command gets it, and isn't applied again.
 type Outcome struct {
 	Result Result       `cbor:"1,keyasint"`
 	Type   command.Type `cbor:"2,keyasint"`

@@ -10,11 +10,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// An order has two lives. It is open while its people are called: until RollCall.End. It stands, that is, people
-// must obey it, until it is called off. See fusion/notify/order/DESIGN.md.
-
-// OrderLapsesAfter is how long an order stands if no word of its call-off can be expected.
-const OrderLapsesAfter = Millis(24 * 3600e3)
+// An order, such as to evacuate, is stored as a RollCall whose field Order is set: a list of the people who must
+// confirm it. It is open while they are being called, until RollCall.End. It stands, that is, people must obey it,
+// until a dispatcher calls it off. See fusion/notify/order/DESIGN.md.
 
 // IsOrder reports whether the list is an order's, and not that of a plain roll-call.
 func (r RollCall) IsOrder() bool { return r.Order != "" }
@@ -34,7 +32,13 @@ func (r RollCall) Stands(now Millis) bool {
 	return !exerciseMayBeOver && now-r.HereSince() < OrderLapsesAfter
 }
 
-// IsPartnersOrder reports whether a message is an order of a joint group's other side. Its list names nobody.
+// OrderLapsesAfter is how long an order stands if no word of its call-off can be expected.
+const OrderLapsesAfter = Millis(24 * 3600e3)
+
+// GivenHere reports whether this site gave the order.
+func (r RollCall) GivenHere() bool { return r.Site == 0 }
+
+// IsPartnersOrder reports whether a message is an order that a partner gave in a joint group. It has no list.
 func (m Message) IsPartnersOrder() bool { return !m.Order.IsZero() && m.Order == m.ID }
 
 // UnderOrder reports whether an order stands for a person or a group, so that an all-clear mustn't send them back.
@@ -62,9 +66,8 @@ func groupsOfUnit(s kv.Source, unit fusion.Number) (groups []fusion.Number) {
 	return groups
 }
 
-// No node keeps an order's list after its calling has ended. While the order stands, Apply ticks people off.
-
-// OrderConfirmation ticks people off on a standing order.
+// OrderConfirmation records who has confirmed an order that still stands. It is needed once the calling has ended,
+// since no node keeps the list in memory then.
 type OrderConfirmation struct {
 	Order   fusion.ID   `json:"order"`   // the order's ID
 	Entries []RollEntry `json:"entries"` // who has confirmed, and How
@@ -81,6 +84,7 @@ type OrderCallOff struct {
 	Text     string        `json:"text"`               // what its people are told
 }
 
+// UntoldKey holds the work left on a call-off, while some of the order's people are still to be told.
 func UntoldKey(order fusion.ID) kv.Key { return table.RollIndex.Named("t").ID(order) }
 
 // CallOffID returns the ID of a message that calls an order off. Other sites know it by this ID alone.
@@ -91,12 +95,47 @@ func CallOffID(order fusion.ID, part int) fusion.ID {
 // CallOffUnfinished reports whether some of an order's people are still to be told of its call-off.
 func (v *View) CallOffUnfinished(order fusion.ID) (bool, error) { return v.has(UntoldKey(order)) }
 
-func SortedOnce(numbers []fusion.Number) []fusion.Number {
-	return slices.Compact(slices.Sorted(slices.Values(numbers)))
+// OrderMessageID returns the ID of an order's message.
+func OrderMessageID(order fusion.ID) fusion.ID { return order.Derive("message") }
+
+// OrderMessageIDs returns the IDs of an order's message and of its possible copies. A copy goes to people outside
+// the groups for whom the message has no room.
+func OrderMessageIDs(order fusion.ID) []fusion.ID {
+	ids := []fusion.ID{OrderMessageID(order)}
+	for i := range MaxOrdered/MaxRecipients + 1 {
+		ids = append(ids, order.Derive("copy "+strconv.Itoa(i)))
+	}
+	return ids
 }
 
-// The keys of table.RollIndex. A link is written before its message or call list exists, since their IDs follow from
-// the order's. So they name their order without a byte on any link, and may arrive in any sequence.
+// Addressees lists an order's groups, with those that were patched to them, and the people on its list.
+func (r RollCall) Addressees(s kv.Source) []fusion.Number {
+	m, _ := kv.Get[Message](s, table.Message.OfID(r.Message))
+	numbers := slices.Concat(r.To(), m.To)
+	for _, e := range r.Called {
+		if e.Unit != 0 {
+			numbers = append(numbers, SamePerson(s, e.Unit)...)
+		}
+	}
+	return numbers
+}
+
+// TickOffSigned marks the entries as confirmed whose people have signed for the order's message. They may have done so
+// while no node kept the list in memory.
+func TickOffSigned(r kv.Source, entries []RollEntry, message fusion.ID) {
+	for i := range entries {
+		e := &entries[i]
+		if e.State == RollAnswered {
+			continue
+		}
+		if at, signed := SignatureOf(r, message, e.Unit); signed && !e.Voids(at) {
+			e.State, e.At, e.How = RollAnswered, at, RollBySignature
+		}
+	}
+}
+
+// The keys of table.RollIndex. The IDs of an order's message and call lists are derived from the order's ID. So they
+// can be indexed before they exist, needn't carry that ID between sites, and may arrive in any sequence.
 
 func RollPlaceKey(id fusion.ID) kv.Key      { return table.RollIndex.Named("i").ID(id) }   // → its key in table.RollCall
 func CallListLinkKey(list fusion.ID) kv.Key { return table.RollIndex.Named("l").ID(list) } // → the order's ID
@@ -112,18 +151,6 @@ func CallOffsKey(to fusion.Number) kv.Key { return table.RollIndex.Named("c").Nu
 // Under returns a list's key in an index that is sorted like table.RollCall.
 func (r RollCall) Under(prefix kv.Key) kv.Key { return prefix.Time(int64(r.Start)).ID(r.ID) }
 
-// Addressees lists an order's groups, with those that were patched to them, and the people on its list.
-func (r RollCall) Addressees(s kv.Source) []fusion.Number {
-	m, _ := kv.Get[Message](s, table.Message.OfID(r.Message))
-	numbers := slices.Concat(r.To(), m.To)
-	for _, e := range r.Called {
-		if e.Unit != 0 {
-			numbers = append(numbers, SamePerson(s, e.Unit)...)
-		}
-	}
-	return numbers
-}
-
 // RollCallKey returns a list's key in table.RollCall, or nil for an unknown ID.
 func RollCallKey(s kv.Source, id fusion.ID) kv.Key {
 	key, err := s.Get(RollPlaceKey(id))
@@ -131,6 +158,7 @@ func RollCallKey(s kv.Source, id fusion.ID) kv.Key {
 	return key
 }
 
+// FindRollCall returns the roll-call or order with an ID.
 func FindRollCall(s kv.Source, id fusion.ID) (r RollCall, there bool) {
 	if k := RollCallKey(s, id); k != nil {
 		return kv.Get[RollCall](s, k)
@@ -138,11 +166,12 @@ func FindRollCall(s kv.Source, id fusion.ID) (r RollCall, there bool) {
 	return r, false
 }
 
+// OpenRollCallKeys returns the keys in table.RollCall of the lists whose calling hasn't ended.
 func OpenRollCallKeys(s kv.Source) []kv.Key {
 	return RollCallKeysUnder(s, OpenRollCallsKey())
 }
 
-// StandingKeys reads some indexes of standing orders.
+// StandingKeys is RollCallKeysUnder for several indexes of standing orders.
 func StandingKeys(s kv.Source, prefixes ...kv.Key) (keys []kv.Key) {
 	for _, prefix := range prefixes {
 		keys = append(keys, RollCallKeysUnder(s, prefix)...)
@@ -150,6 +179,7 @@ func StandingKeys(s kv.Source, prefixes ...kv.Key) (keys []kv.Key) {
 	return keys
 }
 
+// RollCallKeysUnder reads an index that is sorted like table.RollCall, and returns the lists' keys in that table.
 func RollCallKeysUnder(s kv.Source, prefix kv.Key) []kv.Key {
 	keys := kv.Keys(s, prefix, kv.NoLimit)
 	for i, k := range keys {
@@ -158,6 +188,7 @@ func RollCallKeysUnder(s kv.Source, prefix kv.Key) []kv.Key {
 	return keys
 }
 
+// RollCallKeysSince returns the keys of the lists that began at or after a time.
 func RollCallKeysSince(s kv.Source, start Millis) (keys []kv.Key) {
 	kv.Scan(s, table.RollCall.Key(), table.RollCall.Key().Time(int64(start)), kv.Ascending, func(k kv.Key, _ []byte) bool {
 		keys = append(keys, slices.Clone(k))
@@ -166,6 +197,7 @@ func RollCallKeysSince(s kv.Source, start Millis) (keys []kv.Key) {
 	return keys
 }
 
+// SortedKeysOnce sorts keys in place, and drops duplicates.
 func SortedKeysOnce(keys []kv.Key) []kv.Key {
 	slices.SortFunc(keys, func(a, b kv.Key) int { return bytes.Compare(a, b) })
 	return slices.CompactFunc(keys, func(a, b kv.Key) bool { return bytes.Equal(a, b) })
@@ -182,31 +214,7 @@ type IndexProgress struct {
 	KeptFrom    Millis `cbor:"4,keyasint,omitempty"` // see View.RollCallsKeptFrom
 }
 
-// OrderMessageID returns the ID of an order's message.
-func OrderMessageID(order fusion.ID) fusion.ID { return order.Derive("message") }
-
-// OrderMessageIDs returns the IDs of an order's message and of its possible copies. A copy goes to people outside
-// the groups for whom the message has no room.
-func OrderMessageIDs(order fusion.ID) []fusion.ID {
-	ids := []fusion.ID{OrderMessageID(order)}
-	for i := range MaxOrdered/MaxRecipients + 1 {
-		ids = append(ids, order.Derive("copy "+strconv.Itoa(i)))
-	}
-	return ids
-}
-
-// GivenHere reports whether this site gave the order.
-func (r RollCall) GivenHere() bool { return r.Site == 0 }
-
-// TickOffSigned confirms the entries whose people have signed for the order's message, maybe while no node kept the list.
-func TickOffSigned(r kv.Source, entries []RollEntry, message fusion.ID) {
-	for i := range entries {
-		e := &entries[i]
-		if e.State == RollAnswered {
-			continue
-		}
-		if at, signed := SignatureOf(r, message, e.Unit); signed && !e.Voids(at) {
-			e.State, e.At, e.How = RollAnswered, at, RollBySignature
-		}
-	}
+// SortedOnce returns the numbers in order, without duplicates.
+func SortedOnce(numbers []fusion.Number) []fusion.Number {
+	return slices.Compact(slices.Sorted(slices.Values(numbers)))
 }

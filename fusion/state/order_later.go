@@ -9,6 +9,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// A person may hear of an order late, when a newer one has changed it. This file finds those newer orders, so that they
+// are shown or read out with it. Overtakers in message_heeded.go has the rule.
+
 // LaterOrdersFor returns the messages of the orders that may have overtaken one for a person, the newest first, each
 // with its order's start as its time. They count even if they were confirmed or called off, and include partners'.
 func (v *View) LaterOrdersFor(order fusion.ID, unit fusion.Number) (list []Message, err error) {
@@ -53,7 +56,7 @@ func (v *View) LatestOrderText(order fusion.ID, unit fusion.Number) (string, err
 	return "", err
 }
 
-// firstMessageOf returns an order's message, or what stands for one that isn't there.
+// firstMessageOf returns an order's message, or a substitute made from its list if there is none.
 func firstMessageOf(s kv.Source, order fusion.ID) Message {
 	for _, id := range []fusion.ID{OrderMessageID(order), order} { // the second is a partner's
 		if m, there := kv.Get[Message](s, table.Message.OfID(id)); there {
@@ -73,6 +76,7 @@ func startOfOrder(s kv.Source, m Message) Millis {
 	return m.At
 }
 
+// ordersTo lists the orders' messages to some groups or units since a time, each dated by its order's start.
 func ordersTo(s kv.Source, numbers []fusion.Number, since Millis) (list []Follower) {
 	for _, to := range SortedOnce(numbers) {
 		for _, m := range heededSince(s, to, since) {

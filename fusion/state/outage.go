@@ -8,6 +8,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// For reviews, a site keeps a history of what it lacked: IP links to its neighbours, mains power, and a leader.
+
 // Outage says what a site lacked from a moment on, until the next Outage. An empty one says that all was well.
 type Outage struct {
 	At Millis `cbor:"1,keyasint"`
@@ -16,15 +18,15 @@ type Outage struct {
 	OnBattery bool            `cbor:"3,keyasint,omitempty"`
 }
 
-// NextOutage returns what a condition lacks, and whether the history says otherwise. It has a first entry even if all
-// is well, which tells since when it is kept.
+// NextOutage derives an Outage from our own condition, and reports whether it differs from the one in force. The first
+// one always counts as changed, even if all is well, so that the history shows when it began.
 func NextOutage(r kv.Source, own Condition, at Millis) (x Outage, changed bool) {
 	last, there := outageAt(r, at)
 	has := func(problem string) bool { return slices.Contains(own.Problems, problem) }
 	// A UPS that no longer answers doesn't say that the mains is back.
 	x.OnBattery = has("on_battery") || has("battery_low") || (has("ups_unknown") && last.OnBattery)
 	for _, l := range own.Links {
-		if l.State != "reachable" || !slices.Contains(l.Bearers, "internet") { // frozen: stored commands have only the name
+		if l.State != "reachable" || !slices.Contains(l.Bearers, "internet") { // by name: old commands have no more
 			x.Links = append(x.Links, LinkCondition{Site: l.Site, State: l.State, Bearers: l.Bearers, Heard: l.Heard})
 		}
 	}
@@ -70,11 +72,9 @@ type Downtime struct {
 	Until Millis `json:"until"`
 }
 
-func DowntimesKey() kv.Key { return table.Timeline.Named("d") }
-
 func (x Downtime) Key() kv.Key { return DowntimesKey().Time(int64(x.Until)) }
 
-// Downtimes lists in order those that overlap [from, to).
+// Downtimes lists in order the downtimes that overlap [from, to).
 func (v *View) Downtimes(from, to Millis) ([]Downtime, error) {
 	return kv.Ask(v.r, func(r kv.Source) (list []Downtime) {
 		kv.Each(r, DowntimesKey(), Downtime{Until: from + 1}.Key(), kv.Ascending, func(_ kv.Key, x Downtime) bool {
@@ -86,3 +86,5 @@ func (v *View) Downtimes(from, to Millis) ([]Downtime, error) {
 		return list
 	})
 }
+
+func DowntimesKey() kv.Key { return table.Timeline.Named("d") }

@@ -1,7 +1,7 @@
 package kv
 
-// DecodeCache keeps records decoded that are read again and again. It finds them by their octets, so no write can
-// outdate it. Values are pointers, and the cache shares no memory with them.
+// DecodeCache spares decoding the records that are read again and again. It is keyed by their encoded octets, so no
+// write can outdate it. Values are pointers, and the cache shares no memory with them.
 type DecodeCache interface {
 	// Load fills value, if the cache has these octets as that type.
 	Load(data []byte, value any) bool

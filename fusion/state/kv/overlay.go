@@ -13,14 +13,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// Limits of what one command may write. They fit a badger transaction with a table of 8 MiB (cluster/store).
-// They are constants here, so that every node refuses the same commands.
-const (
-	MaxWrites     = 12_000
-	maxWriteBytes = 1_000_000
-	writeOverhead = 16 // octets added for each write, besides key and value
-)
-
 // Overlay collects the writes of one command on top of a Reader, so that a refused command leaves no trace.
 type Overlay struct {
 	base   Reader
@@ -32,6 +24,14 @@ type Overlay struct {
 	size    int
 	failed  error // the first failure of the store, or to encode a record
 }
+
+// Limits of what one command may write. They fit a badger transaction with a table of 8 MiB (cluster/store).
+// They are constants here, so that every node refuses the same commands.
+const (
+	MaxWrites     = 12_000
+	maxWriteBytes = 1_000_000
+	writeOverhead = 16 // octets added for each write, besides key and value
+)
 
 // NewOverlay makes an Overlay without writes.
 func NewOverlay(base Reader) *Overlay {
@@ -94,7 +94,7 @@ func (o *Overlay) Reserve(octets int) { o.size += octets }
 // Len counts the writes, without those of the overlays below this one.
 func (o *Overlay) Len() int { return len(o.writes) }
 
-// Roomy reports whether the command has used less than half of its limits.
+// Roomy reports whether the command has used less than half of its limits. Long work stops when it is false.
 func (o *Overlay) Roomy() bool { return len(o.writes) < MaxWrites/2 && o.size < maxWriteBytes/2 }
 
 // Written counts the records that the command has written, including those of the overlays below this one.

@@ -3,7 +3,8 @@ package table
 import "github.com/guantong-net/guantong/fusion/state/kv"
 
 // These are the tables of a site's state, except for those of the packages ledger and search. Each comment reads
-// "parts of the key → value", and the files that it names are those of package state.
+// "parts of the key → value". A letter in quotes is a tag, which divides a table among several kinds of record.
+// The files and names are those of package state, or of state/apply and below.
 const (
 	Counters        kv.Table = 'C' // counters, a single record
 	Site            kv.Table = 's' // Site, a single record
@@ -206,7 +207,7 @@ const FormerMember kv.Table = 0xCB
 // Missed: message, site → Missed.
 const Missed kv.Table = 0xCD
 
-// The indexes of orders, and of the messages that no chatter may bury.
+// The indexes of orders, and of the messages that MustBeHeeded.
 const (
 	RollIndex     kv.Table = 0xF6 // see the keys in order.go and apply/order_index.go, and UntoldKey
 	StandingOrder kv.Table = 0xF7 // group or unit, start, ID → nothing
