@@ -10,22 +10,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-const (
-	// MaxPartners limits a site's partners.
-	MaxPartners = 32
-	// PartnerOrg is the organisation of the units under which partners write.
-	PartnerOrg = "协同单位"
-)
-
-// PartnerKind says how a partner connects.
-type PartnerKind string
-
-// The kinds of partner.
-const (
-	PartnerAccount PartnerKind = "account" // people or programs with a secret
-	PartnerSite    PartnerKind = "site"    // a site of another tree
-)
-
 // Partner (协同单位) is somebody outside the tree, who sees only what is disclosed to them. It isn't a user, so no
 // ordinary route knows its secret.
 type Partner struct {
@@ -45,6 +29,15 @@ type Partner struct {
 	Dial    *PartnerDial `json:"-" cbor:"dial,omitempty"`     // set if it has invited us
 }
 
+// PartnerKind says how a partner connects.
+type PartnerKind string
+
+// The kinds of partner.
+const (
+	PartnerAccount PartnerKind = "account" // people or programs with a secret
+	PartnerSite    PartnerKind = "site"    // a site of another tree
+)
+
 // PartnerDial is what we need to connect to a site that has invited us.
 type PartnerDial struct {
 	Addresses []string `json:"addresses"` // host:port of each node
@@ -53,6 +46,14 @@ type PartnerDial struct {
 	Key       string   `json:"key"`       // our own, which the first connection binds to the invitation
 }
 
+const (
+	// MaxPartners limits a site's partners.
+	MaxPartners = 32
+	// PartnerOrg is the organisation of the units under which partners write.
+	PartnerOrg = "协同单位"
+)
+
+// Repeats reports whether two entries are for the same partner: they have the same name or the same secret.
 func (p Partner) Repeats(other Partner) bool {
 	if p.Dial != nil && other.Dial != nil && p.Dial.Secret == other.Dial.Secret {
 		return true
@@ -72,44 +73,6 @@ func (v *View) Partner(id fusion.ID) (Partner, error) {
 	return one[Partner](v, table.Partner.OfID(id), "partner_unknown", "partner")
 }
 
-// IsPartners reports whether a unit stands for a partner or its device.
-func (u Unit) IsPartners() bool { return u.Kind == GatewayUnit && u.Org == PartnerOrg }
-
-// PartnerInvitationLife is how long a site has to take an invitation.
-const PartnerInvitationLife = Millis(24 * 3600e3)
-
-// PartnerBinding ties an invitation to the first site that uses it, so that a copy of it is worthless.
-type PartnerBinding struct {
-	Partner fusion.ID `json:"partner"`
-	KeyHash []byte    `json:"key_hash"`
-	Site    string    `json:"site"` // the name that it gives
-}
-
-// PartnerRefusal counts what a partner was refused.
-type PartnerRefusal struct {
-	Partner fusion.ID `json:"partner"` // the partner's ID
-	Reason  string    `json:"reason"`  // in snake_case
-	Count   int       `json:"count"`   // how many refusals
-	At      Millis    `json:"at"`      // when it was refused
-}
-
-// CheckKey refuses a site's key, unless the invitation is bound to it or is still open at its age.
-func (p Partner) CheckKey(keyHash []byte, age Millis) error {
-	switch {
-	case p.KeyHash != nil && !bytes.Equal(p.KeyHash, keyHash):
-		return fusion.E(fusion.NotAllowed, "partner_identity", "another site has taken this invitation")
-	case p.KeyHash == nil && age > PartnerInvitationLife:
-		return fusion.E(fusion.NotAllowed, "partner_invitation_old", "the invitation is older than a day")
-	}
-	return nil
-}
-
-// PartnerAddresses replaces the addresses at which we call a site that has invited us.
-type PartnerAddresses struct {
-	Partner   fusion.ID `json:"partner"`
-	Addresses []string  `json:"addresses"` // host:port
-}
-
 // PartnerBySecret returns the partner to which we gave a secret.
 func (v *View) PartnerBySecret(secret string) (Partner, error) {
 	hash := sha256.Sum256([]byte(secret))
@@ -123,6 +86,45 @@ func (v *View) PartnerBySecret(secret string) (Partner, error) {
 		}
 	}
 	return Partner{}, fusion.E(fusion.NotAllowed, "partner_unknown", "this secret is no partner's")
+}
+
+// IsPartners reports whether a unit stands for a partner or its device.
+func (u Unit) IsPartners() bool { return u.Kind == GatewayUnit && u.Org == PartnerOrg }
+
+// PartnerInvitationLife is how long a site has to take an invitation.
+const PartnerInvitationLife = Millis(24 * 3600e3)
+
+// PartnerBinding ties an invitation to the first site that uses it, so that a copy of it is worthless.
+type PartnerBinding struct {
+	Partner fusion.ID `json:"partner"`
+	KeyHash []byte    `json:"key_hash"`
+	Site    string    `json:"site"` // the name that it gives
+}
+
+// CheckKey checks the key of a site that presents the invitation. A used invitation accepts only the key that it is
+// bound to. An unused one accepts any key, until its age exceeds PartnerInvitationLife.
+func (p Partner) CheckKey(keyHash []byte, age Millis) error {
+	switch {
+	case p.KeyHash != nil && !bytes.Equal(p.KeyHash, keyHash):
+		return fusion.E(fusion.NotAllowed, "partner_identity", "another site has taken this invitation")
+	case p.KeyHash == nil && age > PartnerInvitationLife:
+		return fusion.E(fusion.NotAllowed, "partner_invitation_old", "the invitation is older than a day")
+	}
+	return nil
+}
+
+// PartnerRefusal counts what a partner was refused.
+type PartnerRefusal struct {
+	Partner fusion.ID `json:"partner"` // the partner's ID
+	Reason  string    `json:"reason"`  // in snake_case
+	Count   int       `json:"count"`   // how many refusals
+	At      Millis    `json:"at"`      // when it was refused
+}
+
+// PartnerAddresses replaces the addresses at which we call a site that has invited us.
+type PartnerAddresses struct {
+	Partner   fusion.ID `json:"partner"`
+	Addresses []string  `json:"addresses"` // host:port
 }
 
 // GroupSince says since when something belongs to a group. The group's number may have been another's before.

@@ -11,9 +11,9 @@ import (
 
 // Orders pass between us and a partner, another organisation to which some of our groups are disclosed.
 //
-// Our order to such a group lists the partner among those who must confirm it. A partner can't confirm by itself, so it
-// is entered like a radio on a net, which a dispatcher ticks off. A partner's own order to the group is a message. Each
-// site that gets it keeps an empty list beside it, by which it stands until the partner or a desk calls it off.
+// Our order to such a group lists the partner among those who must confirm. A partner can't confirm by itself, so it
+// is listed like a radio net, which a dispatcher ticks off. A partner's own order arrives as a message. Each site
+// stores an empty RollCall, its "list", with it, so that the order stands until it is called off.
 
 // PartnerNet begins the name of the radio net that stands for a partner or its device.
 const PartnerNet = "partner/"
@@ -67,8 +67,8 @@ func partnersOrdersSince(r kv.Source, group fusion.Number, since Millis) (orders
 	return orders
 }
 
-// lastingPartnersOrders lists the real orders to some groups that stand by their lists. One that release 0.4 stored
-// has none, and stands while the disclosure by which it came is in force.
+// lastingPartnersOrders lists the partners' orders to some groups that stand until they are called off, without
+// those of exercises. An order that release 0.4 stored has no list; it stands while its disclosure is in force.
 func lastingPartnersOrders(r kv.Source, groups []fusion.Number, now Moment) (orders []Message) {
 	for _, g := range groups {
 		for _, k := range RollCallKeysUnder(r, table.StandingOrder.Of(g)) {
@@ -98,13 +98,14 @@ func (v *View) LastingPartnersOrders(groups []fusion.Number, now Millis) ([]Mess
 	return kv.Ask(v.r, func(r kv.Source) []Message { return lastingPartnersOrders(r, groups, v.moment(now)) })
 }
 
+// PartnersListID returns the ID of the empty list that is stored with a partner's order.
 func PartnersListID(message fusion.ID) fusion.ID { return message.Derive("standing") }
-
-// PartnersOrderKey leads from a list to its message, so that nobody has to read the long lists of other orders.
-func PartnersOrderKey(list fusion.ID) kv.Key { return table.RollIndex.Named("P").ID(list) }
 
 // PartnersCallOffID returns the ID of the message that calls a partner's order off. Other sites know it by that.
 func PartnersCallOffID(order fusion.ID) fusion.ID { return CallOffID(PartnersListID(order), 0) }
 
 // IsPartners reports whether the list stands for a partner's order, and so has nobody on it.
 func (r RollCall) IsPartners() bool { return len(r.Called) == 0 && r.ID == PartnersListID(r.Message) }
+
+// PartnersOrderKey leads from a list to its message, so that nobody has to read the long lists of other orders.
+func PartnersOrderKey(list fusion.ID) kv.Key { return table.RollIndex.Named("P").ID(list) }

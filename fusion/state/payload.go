@@ -6,6 +6,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
+// These are the payloads of the basic commands, and the Result of any command. command.Type says which payload a
+// command takes. A type named …Key only identifies the object that a command acts on.
+
 // Site describes the site that the nodes belong to.
 type Site struct {
 	Number fusion.Site `json:"number"` // the site's number

@@ -7,30 +7,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// SiteInvitation lets another site enrol once with a token, until it expires. By, At and Used are set by
-// Apply.
-type SiteInvitation struct {
-	Hash    []byte      `json:"hash"` // SHA-256 of the token's secret
-	Site    fusion.Site `json:"site"` // the invited site
-	Expires Millis      `json:"expires"`
-	By      string      `json:"by"`
-	At      Millis      `json:"at"`
-	Used    Millis      `json:"used,omitempty"` // 0: not used
-	// AsNeighbour keeps the site from joining as our child.
-	AsNeighbour bool `json:"as_neighbour,omitempty"`
-}
-
-// SiteEnrolling enrols another site that presents a token and its card.
-type SiteEnrolling struct {
-	Hash []byte `json:"hash"`
-	Peer Peer   `json:"peer"` // its revision is ignored
-}
-
-// InvitationKnown reports whether an invitation with this hash was made at this site.
-func (v *View) InvitationKnown(hash []byte) (bool, error) {
-	return v.has(table.Invitation.Named(string(hash)))
-}
-
 // Peer is another site, with which ours exchanges ops. People of both sites enrolled it by exchanging the
 // sites' cards.
 type Peer struct {
@@ -61,6 +37,9 @@ type Peer struct {
 	AsNeighbour bool `json:"-" cbor:"as_neighbour,omitempty"`
 }
 
+// Enrolled reports whether the site is known, and hasn't been cut out.
+func (p Peer) Enrolled() bool { return p.Site != 0 && p.Cut == 0 }
+
 // PeerKey names another site.
 type PeerKey struct {
 	Site fusion.Site `json:"site"`
@@ -72,5 +51,29 @@ const (
 	MaxAddresses = 8
 )
 
+// SiteName returns a site's number as text. View.SiteName returns the name that people have given it.
 func SiteName(s fusion.Site) string { return strconv.Itoa(int(s)) }
-func (p Peer) Enrolled() bool       { return p.Site != 0 && p.Cut == 0 }
+
+// SiteInvitation lets another site enrol once with a token, until it expires. By, At and Used are set by
+// Apply.
+type SiteInvitation struct {
+	Hash    []byte      `json:"hash"` // SHA-256 of the token's secret
+	Site    fusion.Site `json:"site"` // the invited site
+	Expires Millis      `json:"expires"`
+	By      string      `json:"by"`
+	At      Millis      `json:"at"`
+	Used    Millis      `json:"used,omitempty"` // 0: not used
+	// AsNeighbour keeps the site from joining as our child.
+	AsNeighbour bool `json:"as_neighbour,omitempty"`
+}
+
+// SiteEnrolling enrols another site that presents a token and its card.
+type SiteEnrolling struct {
+	Hash []byte `json:"hash"`
+	Peer Peer   `json:"peer"` // its revision is ignored
+}
+
+// InvitationKnown reports whether an invitation with this hash was made at this site.
+func (v *View) InvitationKnown(hash []byte) (bool, error) {
+	return v.has(table.Invitation.Named(string(hash)))
+}

@@ -53,8 +53,6 @@ type SheetsPrinted struct {
 // MaxImports limits the imports that are kept. Those with unprinted sheets are never deleted.
 const MaxImports = 64
 
-func SheetKey(id fusion.ID) kv.Key { return table.Import.Named("s").ID(id) }
-
 // PasswordDigests returns short hashes of the secrets that the accounts of a sheet have now.
 func PasswordDigests(r kv.Source, s AccountSheet) (user, telephone []byte) {
 	digest := func(text string) []byte { sum := sha256.Sum256([]byte(text)); return sum[:8] }
@@ -93,8 +91,8 @@ func (v *View) PeopleImports() ([]PeopleImport, error) {
 	return all, err
 }
 
-// EachAccountSheet visits the unprinted sheets of an import behind a row, until visit returns false. It
-// leaves out accounts whose password has changed since.
+// EachAccountSheet visits the unprinted sheets of an import that follow the line after, until visit returns false.
+// It leaves out accounts whose password has changed since.
 func (v *View) EachAccountSheet(id fusion.ID, after int, visit func(AccountSheet) bool) error {
 	return v.try(func(r kv.Source) {
 		from := SheetKey(id).U64(uint64(max(after, 0)) + 1)
@@ -111,3 +109,6 @@ func (v *View) EachAccountSheet(id fusion.ID, after int, visit func(AccountSheet
 		})
 	})
 }
+
+// SheetKey is the prefix of an import's sheets, by their line in the file.
+func SheetKey(id fusion.ID) kv.Key { return table.Import.Named("s").ID(id) }

@@ -5,7 +5,15 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-const statusLasts Millis = 24 * 3600_000 // people forget to take a status back
+// PersonStatus is the activity that a person has last chosen. It stays at this site.
+type PersonStatus struct {
+	Unit     fusion.Number `json:"unit"`               // the person's number
+	Activity Activity      `json:"activity"`           // what the person is doing
+	At       Millis        `json:"at"`                 // when it was chosen, which may be long before it arrived
+	Exercise string        `json:"exercise,omitempty"` // the exercise's name; empty: it is real
+	// HandledBy is the dispatcher who has dealt with a need for support.
+	HandledBy string `json:"handled_by,omitempty"`
+}
 
 // Activity is what a person is doing.
 type Activity string
@@ -18,20 +26,12 @@ const (
 	NeedsSupport Activity = "needs_support" // 需要支援
 )
 
-// PersonStatus is the activity that a person has last chosen. It stays at this site.
-type PersonStatus struct {
-	Unit     fusion.Number `json:"unit"`               // the person's number
-	Activity Activity      `json:"activity"`           // what the person is doing
-	At       Millis        `json:"at"`                 // when it was chosen, which may be long before it arrived
-	Exercise string        `json:"exercise,omitempty"` // the exercise's name; empty: it is real
-	// HandledBy is the dispatcher who has dealt with a need for support.
-	HandledBy string `json:"handled_by,omitempty"`
-}
-
 // Current reports whether a status still holds. It lapses after a day, or with its exercise.
 func (x PersonStatus) Current(now Millis, exercise string) bool {
 	return now-x.At < statusLasts && (x.Exercise == "" || x.Exercise == exercise)
 }
+
+const statusLasts Millis = 24 * 3600_000 // people forget to take a status back
 
 // AwaitsSupport reports whether the person needs support, and no dispatcher has dealt with that.
 func (x PersonStatus) AwaitsSupport() bool { return x.Activity == NeedsSupport && x.HandledBy == "" }

@@ -10,6 +10,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// A smartphone enrols once with the code of an invitation (PhoneInvitation), and from then on logs in with a secret
+// of its own (EnrolledPhone). This file has both, and the address for its push messages (PhoneSubscription).
+
 // EnrolledPhone is a smartphone (手机) that logs in with a secret of its own instead of a password. Apply sets
 // everything but Name.
 type EnrolledPhone struct {
@@ -51,12 +54,6 @@ type PhoneEnrolling struct {
 
 // MostPhonesOfUser limits the valid phones of one user.
 const MostPhonesOfUser = 16
-
-func PhoneKey(id fusion.ID) kv.Key       { return table.Phone.Named(table.PhoneTag).ID(id) }
-func PhoneSecretKey(id fusion.ID) kv.Key { return table.Phone.Named("s").ID(id) }
-
-// PhonesOfKey returns the prefix of a user's phones. A user name can't contain a slash.
-func PhonesOfKey(user string) kv.Key { return table.Phone.Named("u").Text(user + "/") }
 
 // Ended returns when the phone stopped being enrolled, or 0 if it still is.
 func (p EnrolledPhone) Ended(now Millis) Millis {
@@ -105,8 +102,6 @@ type PhoneSubscription struct {
 	Key      []byte    `json:"key"`      // P-256, public
 	Auth     []byte    `json:"auth"`
 }
-
-func PhonePushKey(id fusion.ID) kv.Key { return table.Phone.Named("w").ID(id) }
 
 // activeUnitOf returns the unit of a phone's user, or 0 if the phone, the user or the unit is no longer valid.
 func activeUnitOf(r kv.Source, p EnrolledPhone, now Millis) fusion.Number {
@@ -180,13 +175,6 @@ const (
 	MaxPhoneInviteTime  = Millis(31 * 24 * 3600e3)
 )
 
-func PhoneInvitationKey(id fusion.ID) kv.Key {
-	return table.Phone.Named(table.PhoneInvitationTag).ID(id)
-}
-func PhoneCodeKey(hash []byte) kv.Key {
-	return table.Phone.Named(table.PhoneCodeTag).Text(string(hash))
-}
-
 // Ended returns when the invitation stopped being valid, or 0 if it is valid.
 func (i PhoneInvitation) Ended(now Millis) Millis {
 	switch {
@@ -222,6 +210,7 @@ func (v *View) PhoneInvitation(code []byte) (x PhoneInvitation, err error) {
 	return asShown(v, x), cmp.Or(readErr, err)
 }
 
+// PhoneInvitationOf returns the invitation whose code has this hash.
 func PhoneInvitationOf(r kv.Source, code []byte) (PhoneInvitation, error) {
 	i, there := kv.Get[PhoneInvitation](r, PhoneInvitationKey(kv.IDAt(r, PhoneCodeKey(code))))
 	if !there {
@@ -239,4 +228,19 @@ func (i PhoneInvitation) UsableBy(person fusion.Number, now Millis) error {
 		return refuse.Conflict("invitation_taken", "a phone has enrolled with this personal code; ask for a new one")
 	}
 	return i.Usable(now)
+}
+
+func PhoneKey(id fusion.ID) kv.Key       { return table.Phone.Named(table.PhoneTag).ID(id) }
+func PhoneSecretKey(id fusion.ID) kv.Key { return table.Phone.Named("s").ID(id) }
+
+// PhonesOfKey returns the prefix of a user's phones. A user name can't contain a slash.
+func PhonesOfKey(user string) kv.Key { return table.Phone.Named("u").Text(user + "/") }
+
+func PhonePushKey(id fusion.ID) kv.Key { return table.Phone.Named("w").ID(id) }
+
+func PhoneInvitationKey(id fusion.ID) kv.Key {
+	return table.Phone.Named(table.PhoneInvitationTag).ID(id)
+}
+func PhoneCodeKey(hash []byte) kv.Key {
+	return table.Phone.Named(table.PhoneCodeTag).Text(string(hash))
 }

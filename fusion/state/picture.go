@@ -46,7 +46,7 @@ type PictureReply struct {
 	Reason string       `json:"reason,omitempty"` // if there are no files
 }
 
-// The limits of requests.
+// MaxPictureSeconds limits the length of a clip.
 const MaxPictureSeconds = 60
 
 // PictureRequests lists requests, the newest first.

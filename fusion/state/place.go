@@ -11,33 +11,20 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// MaxDivisionNames limits the names in one command or op: a township and a village for each reported recipient.
-const MaxDivisionNames = 2 * MaxReported
-
-// DivisionName names a township or a village for the sites above, which lack its people's address book.
-type DivisionName struct {
-	Code warning.Division `cbor:"1,keyasint"`
-	Name string           `cbor:"2,keyasint"`
-	// Lat and Lon are its centre in hundredths of a degree, which is too coarse to locate a person; 0: unknown.
-	Lat int16 `cbor:"3,keyasint,omitempty"`
-	Lon int16 `cbor:"4,keyasint,omitempty"`
-}
-
-// DivisionNaming stores names of this site's divisions.
-type DivisionNaming struct {
-	Names []DivisionName `json:"names"`
-}
-
-// DivisionNames lists the stored names, of this site and those below.
-func (v *View) DivisionNames() ([]DivisionName, error) {
-	return all[DivisionName](v, table.DivisionName.Key())
-}
+// A site serves an administrative division, such as a county, which has a national code. This file has the site's
+// own code and parent, the check of such codes, and the names of townships and villages.
 
 // SitePlace is this site's place in the tree of sites.
 type SitePlace struct {
 	// Code is that of the division: 6 digits (GB/T 2260), 9 for a township (GB/T 10114), 12 for a village.
 	Code   string      `json:"code,omitempty"`
 	Parent fusion.Site `json:"parent,omitempty"` // the parent site; 0: none
+}
+
+// Place returns this site's place in the tree of sites.
+func (v *View) Place() (SitePlace, error) {
+	p, _, err := kv.Find[SitePlace](v.r, PlaceKey())
+	return p, err
 }
 
 // provinces lists the first two digits of all codes in GB/T 2260.
@@ -72,8 +59,7 @@ func DivisionOf(code string) warning.Division {
 	return d
 }
 
-func PlaceKey() kv.Key { return table.Place.Key() }
-
+// SiteRef is the ledger's subject for the op in which a site tells its name, code and parent.
 const SiteRef = "site"
 
 // Described identifies the op with the latest description of a site.
@@ -82,8 +68,26 @@ type Described struct {
 	Seq         uint64 `json:"seq"`         // the op's number
 }
 
-// Place returns this site's place in the tree of sites.
-func (v *View) Place() (SitePlace, error) {
-	p, _, err := kv.Find[SitePlace](v.r, PlaceKey())
-	return p, err
+// DivisionName names a township or a village for the sites above, which lack its people's address book.
+type DivisionName struct {
+	Code warning.Division `cbor:"1,keyasint"`
+	Name string           `cbor:"2,keyasint"`
+	// Lat and Lon are its centre in hundredths of a degree, which is too coarse to locate a person; 0: unknown.
+	Lat int16 `cbor:"3,keyasint,omitempty"`
+	Lon int16 `cbor:"4,keyasint,omitempty"`
 }
+
+// MaxDivisionNames limits the names in one command or op: a township and a village for each reported recipient.
+const MaxDivisionNames = 2 * MaxReported
+
+// DivisionNaming stores names of this site's divisions.
+type DivisionNaming struct {
+	Names []DivisionName `json:"names"`
+}
+
+// DivisionNames lists the stored names, of this site and those below.
+func (v *View) DivisionNames() ([]DivisionName, error) {
+	return all[DivisionName](v, table.DivisionName.Key())
+}
+
+func PlaceKey() kv.Key { return table.Place.Key() }

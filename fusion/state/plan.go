@@ -58,9 +58,6 @@ const (
 	maxPlanRoles    = 100
 )
 
-func PlanKey(id fusion.ID) kv.Key         { return table.Plan.Named(table.PlanTag).ID(id) }
-func PlanVersionsKey(id fusion.ID) kv.Key { return table.Plan.Named("v").ID(id) }
-
 // Check returns the refusal that the record would give for the content.
 func (p PlanContent) Check() error {
 	if err := cmp.Or(CheckName("plan's name", p.Name), CheckText(p.Note)); err != nil {
@@ -93,6 +90,7 @@ func (p PlanContent) Check() error {
 	return nil
 }
 
+// IsLevel reports whether l is a response level: 1 (the highest) to LowestLevel.
 func IsLevel(l uint8) bool { return l >= 1 && l <= LowestLevel }
 
 // Plans lists the newest version of each plan.
@@ -110,3 +108,6 @@ func (v *View) PlanVersions(id fusion.ID) ([]Plan, error) { return all[Plan](v, 
 func (v *View) PlanVersion(id fusion.ID, version int) (Plan, error) {
 	return one[Plan](v, PlanVersionsKey(id).U64(uint64(version)), "plan_unknown", "version of the plan")
 }
+
+func PlanKey(id fusion.ID) kv.Key         { return table.Plan.Named(table.PlanTag).ID(id) }
+func PlanVersionsKey(id fusion.ID) kv.Key { return table.Plan.Named("v").ID(id) }

@@ -44,9 +44,6 @@ type RunChange struct {
 
 const MaxRunSteps = 1000 // of one run, besides those of its end
 
-func RunKey(id fusion.ID) kv.Key        { return table.Plan.Named("r").ID(id) }
-func RunContentKey(id fusion.ID) kv.Key { return table.Plan.Named("c").ID(id) }
-
 func OpenRuns(r kv.Source) []PlanRun {
 	out := []PlanRun{}
 	for _, k := range kv.Keys(r, table.Plan.Named(table.OpenRunTag), kv.NoLimit) {
@@ -60,7 +57,7 @@ func OpenRuns(r kv.Source) []PlanRun {
 func (v *View) OpenRuns() ([]PlanRun, error) { return kv.Ask(v.r, OpenRuns) }
 
 // PlanRuns lists the runs that were started in [from, to), the newest first. If before isn't zero, the list
-// continues behind that run.
+// continues after that run.
 func (v *View) PlanRuns(from, to Millis, before fusion.ID, limit int) ([]PlanRun, error) {
 	return newest(v, table.RunTime.Key(), span{from, to, before, limit}, v.PlanRun, func(r PlanRun) Millis { return r.Started }, nil)
 }
@@ -92,9 +89,7 @@ type StepChange struct {
 	Key     fusion.ID     `json:"-" cbor:"key,omitzero"` // StepAdd: see RunStep.Key
 }
 
-func RunStepsKey(run fusion.ID) kv.Key { return table.Plan.Named("s").ID(run) }
-func PendingStepsKey() kv.Key          { return table.Plan.Named("w") }
-
+// Name returns the step's number as text.
 func (s RunStep) Name() string { return strconv.Itoa(s.N) }
 
 // RunSteps lists the steps of a run in order.
@@ -115,3 +110,10 @@ func PendingRunSteps(r kv.Source) (out []RunStep) {
 	}
 	return out
 }
+
+func RunKey(id fusion.ID) kv.Key        { return table.Plan.Named("r").ID(id) }
+func RunContentKey(id fusion.ID) kv.Key { return table.Plan.Named("c").ID(id) }
+func RunStepsKey(run fusion.ID) kv.Key  { return table.Plan.Named("s").ID(run) }
+
+// PendingStepsKey is the prefix of the index of the steps that wait or are running.
+func PendingStepsKey() kv.Key { return table.Plan.Named("w") }

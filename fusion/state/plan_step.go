@@ -104,6 +104,7 @@ func (s Step) checkKind() error {
 	return nil
 }
 
+// CheckNames refuses a list that is too long or has an invalid name. what says in the error what the names are.
 func CheckNames(what string, names []string) error {
 	if len(names) > maxStepNames {
 		return refuse.Bad("too_many_names", "a list has at most %d entries", maxStepNames)
@@ -202,5 +203,5 @@ type Asked struct {
 	Text     string        `json:"text,omitempty"`     // its answer
 }
 
-// Limits of what a step waits for.
+// MaxAsked limits the people and positions that a step waits for.
 const MaxAsked = 200

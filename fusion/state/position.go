@@ -6,26 +6,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// Existing returns the numbers that a table still has.
-func Existing(r kv.Source, t kv.Table, numbers []fusion.Number) []fusion.Number {
-	out := make([]fusion.Number, 0, len(numbers))
-	for _, n := range numbers {
-		if kv.Has(r, t.Of(n)) {
-			out = append(out, n)
-		}
-	}
-	return out
-}
-
-// IDsUnder lists the IDs at the end of at most limit keys.
-func IDsUnder(r kv.Source, prefix kv.Key, limit int) []fusion.ID {
-	ids := []fusion.ID{}
-	for _, k := range kv.Keys(r, prefix, limit) {
-		ids = append(ids, k.LastID())
-	}
-	return ids
-}
-
 // PositionGroups lists the groups that belong to a position (席位). Its console listens to them as soon as
 // somebody sits down.
 type PositionGroups struct {
@@ -37,9 +17,6 @@ type PositionGroups struct {
 // some of them.
 const MostPositionGroups = 48
 
-// PositionGroupsKey uses the table of users' arrangements, with an empty user name, which no user has.
-func PositionGroupsKey(n fusion.Number) kv.Key { return ArrangementKey("", n.String()) }
-
 // PositionGroups returns the groups of a position that still exist.
 func (v *View) PositionGroups(n fusion.Number) (PositionGroups, error) {
 	return kv.Ask(v.r, func(r kv.Source) PositionGroups {
@@ -47,3 +24,6 @@ func (v *View) PositionGroups(n fusion.Number) (PositionGroups, error) {
 		return PositionGroups{Position: n, Groups: Existing(r, table.Group, p.Groups)}
 	})
 }
+
+// PositionGroupsKey uses the table of users' arrangements, with an empty user name, which no user has.
+func PositionGroupsKey(n fusion.Number) kv.Key { return ArrangementKey("", n.String()) }

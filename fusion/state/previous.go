@@ -10,7 +10,7 @@ import (
 
 // A site that is upgraded from release 0.4 keeps that release's rules until the upgrade is confirmed, since nodes of
 // both releases apply the same log. The files previous*.go have what that needs. Delete them with the next release:
-// the compiler then names each place that asks them.
+// the compiler then shows each place that uses them.
 
 // The cluster versions of the releases.
 const (
@@ -19,7 +19,7 @@ const (
 	// PreviousVersion is that of release 0.4, and the oldest whose rules this program has.
 	PreviousVersion = 11
 
-	VersionOfLongTexts = 6
+	VersionOfLongTexts = 6 // the first that shows texts of more than MaxText octets
 )
 
 // IsUpgraded reports whether the site has left the previous release's rules behind.
@@ -34,8 +34,9 @@ func Upgraded(r Record) bool {
 	return upgraded
 }
 
-// AssumedRelease is releaseOf for a rule that depends on it. A site that hasn't told its release counts as current,
-// but 0.4 took it for the oldest. Field terminals and their sites never tell, and use only the oldest ops.
+// AssumedRelease returns the release that rules take another site to run. A site that hasn't told its release counts
+// as current once our upgrade is confirmed. Before that, and between a field terminal and its site, it counts as
+// old.
 func AssumedRelease(r kv.Source, s fusion.Site) Release {
 	x := releaseOf(r, s)
 	if x.Version >= Version03 || s.Terminal() || !IsUpgraded(r) {
@@ -47,16 +48,14 @@ func AssumedRelease(r kv.Source, s fusion.Site) Release {
 	return x
 }
 
-// AssumedRelease returns the release for which another site is served.
+// AssumedRelease returns the release that rules take another site to run.
 func (v *View) AssumedRelease(s fusion.Site) (Release, error) {
 	return kv.Ask(v.r, func(r kv.Source) Release { return AssumedRelease(r, s) })
 }
 
-// These report whether a site is served as one of that release, or of an earlier one.
+// These report whether a site is taken to run release 0.2 or 0.3, or an earlier one.
 func MayRun02(r kv.Source, s fusion.Site) bool { return AssumedRelease(r, s).Version <= Version02 }
 func MayRun03(r kv.Source, s fusion.Site) bool { return AssumedRelease(r, s).Version <= Version03 }
-
-func UnshownKey(s fusion.Site) kv.Key { return table.Release.Named("u").Site(s) }
 
 // Unshown counts what was sent to a site whose release may keep it without showing it.
 type Unshown struct {
@@ -83,3 +82,5 @@ func (v *View) Unshown(s fusion.Site) (Unshown, error) {
 	}
 	return n, cmp.Or(err, err2)
 }
+
+func UnshownKey(s fusion.Site) kv.Key { return table.Release.Named("u").Site(s) }

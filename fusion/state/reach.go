@@ -34,11 +34,6 @@ type ReachStop struct {
 	Reason string `json:"reason"`
 }
 
-func ReachTestsKey(unit fusion.Number) kv.Key { return table.Reach.Named("t").Number(unit) }
-
-// ReachQueueKey is followed by a unit, and holds the ID of its open test.
-func ReachQueueKey(m Medium) kv.Key { return table.Reach.Named("q").Text(string(m)) }
-
 // ReachTests lists a person's tests, the latest first.
 func (v *View) ReachTests(unit fusion.Number) ([]ReachTest, error) {
 	tests, _, err := kv.Find[[]ReachTest](v.r, ReachTestsKey(unit))
@@ -57,3 +52,8 @@ func (v *View) NextReachTest(m Medium) (ReachTest, error) {
 		return next
 	})
 }
+
+func ReachTestsKey(unit fusion.Number) kv.Key { return table.Reach.Named("t").Number(unit) }
+
+// ReachQueueKey is the prefix of the open tests by a medium: unit → ID of its test.
+func ReachQueueKey(m Medium) kv.Key { return table.Reach.Named("q").Text(string(m)) }

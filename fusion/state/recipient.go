@@ -9,6 +9,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
+// A notice has a list with one Recipient for each person who must get it. This file has that row, with its evidence
+// (Proof) and the texts and calls that were tried (Attempt), and the sums over many rows (Tally). A "page" here is a
+// client: the console, or the web page on a smartphone.
+
 // Recipient is one person on a notice's list, with the evidence of how far the notice got. The sites above have
 // the same, but without the attempts.
 type Recipient struct {
@@ -53,6 +57,33 @@ type Recipient struct {
 	StandIn StandIn `json:"stand_in,omitzero" cbor:"27,keyasint,omitzero"`
 
 	Renumbered Renumbering `json:"-" cbor:"28,keyasint,omitzero"`
+}
+
+// Reached reports whether the notice has arrived at the person's page, telephone or radio.
+func (r Recipient) Reached() bool { return r.Delivered.At != 0 }
+
+// Settled reports whether nothing more needs to be done for the person, also as a deputy.
+func (r Recipient) Settled() bool { return r.Answered() && !r.StandIn.Open }
+
+// Answered reports whether the person or their deputy has confirmed, or the person is reached if that is enough.
+func (r Recipient) Answered() bool {
+	return r.Confirmed.At != 0 || r.Covered != 0 || (r.Reached() && !r.MustConfirm) || r.Why == MergedAway
+}
+
+// OnCallList reports whether the person is still to be called.
+func (r Recipient) OnCallList() bool { return r.Rule != 0 && !r.Settled() }
+
+// Late reports whether the person is overdue and still hasn't confirmed.
+func (r Recipient) Late() bool { return r.Overdue != 0 && !r.Answered() }
+
+// Last returns the latest attempt by a medium, or the zero Attempt.
+func (r Recipient) Last(m Medium) Attempt {
+	for _, a := range slices.Backward(r.Attempts) {
+		if a.Means == m {
+			return a
+		}
+	}
+	return Attempt{}
 }
 
 // Why says why somebody is a recipient.
@@ -114,6 +145,9 @@ type Attempt struct {
 	OldNumbers bool `json:"old_numbers,omitempty" cbor:"11,keyasint,omitempty"`
 }
 
+// UnderWay reports whether the attempt has begun and not ended.
+func (a Attempt) UnderWay() bool { return !a.ID.IsZero() && a.Outcome == "" }
+
 // NoSpeech is the Reason of an attempt whose text couldn't be read out.
 const NoSpeech = "no_speech"
 
@@ -143,36 +177,6 @@ func (e AttemptEnd) Valid() bool {
 		AttemptAnswered, AttemptNoAnswer, AttemptBusy, AttemptTakenOver, AttemptDropped}, e)
 }
 
-// Reached reports whether the notice has arrived at the person's page, telephone or radio.
-func (r Recipient) Reached() bool { return r.Delivered.At != 0 }
-
-// Settled reports whether nothing more needs to be done for the person, also as a deputy.
-func (r Recipient) Settled() bool { return r.Answered() && !r.StandIn.Open }
-
-// Answered reports whether the person or their deputy has confirmed, or the person is reached if that is enough.
-func (r Recipient) Answered() bool {
-	return r.Confirmed.At != 0 || r.Covered != 0 || (r.Reached() && !r.MustConfirm) || r.Why == MergedAway
-}
-
-// OnCallList reports whether the person is still to be called.
-func (r Recipient) OnCallList() bool { return r.Rule != 0 && !r.Settled() }
-
-// Late reports whether the person is overdue and still hasn't confirmed.
-func (r Recipient) Late() bool { return r.Overdue != 0 && !r.Answered() }
-
-// Last returns the latest attempt by a medium, or the zero Attempt.
-func (r Recipient) Last(m Medium) Attempt {
-	for _, a := range slices.Backward(r.Attempts) {
-		if a.Means == m {
-			return a
-		}
-	}
-	return Attempt{}
-}
-
-// UnderWay reports whether the attempt has begun and not ended.
-func (a Attempt) UnderWay() bool { return !a.ID.IsZero() && a.Outcome == "" }
-
 // Tally counts recipients. Each step includes those who got further.
 type Tally struct {
 	Listed      int `json:"listed" cbor:"1,keyasint,omitempty"`                 // all recipients
@@ -189,6 +193,7 @@ type Tally struct {
 	Withheld    int `json:"withheld,omitempty" cbor:"12,keyasint,omitempty"`    // not told: a newer warning applies
 }
 
+// Counts returns pointers to all counts, in the order of the fields.
 func (t *Tally) Counts() []*int {
 	return []*int{&t.Listed, &t.Sent, &t.Delivered, &t.Read, &t.Confirmed, &t.MustConfirm, &t.ToCall, &t.Calling, &t.Overdue,
 		&t.Unreachable, &t.Bounced, &t.Withheld}

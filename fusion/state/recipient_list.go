@@ -10,13 +10,53 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// MaxFindings limits the findings or claims in one command.
-const MaxFindings = 100
+// These commands fill and change a notice's list of recipients. NoticeListing adds people. Claims reserve a text or
+// a call for one node, so that no other makes it too. Findings report what came of it. The list's events and keys
+// follow.
+
+// NoticeListing adds recipients to a notice. Of people who are on its list already, only the duty changes.
+type NoticeListing struct {
+	Notice     fusion.ID   `json:"notice"`
+	Rules      []CallRule  `json:"rules,omitempty"` // count only if the notice has none yet
+	Recipients []Recipient `json:"recipients,omitempty"`
+	Complete   bool        `json:"complete,omitempty"` // these are the last ones for now
+}
+
+// MaxListed limits the recipients in one command.
+const MaxListed = 500
+
+// Claims reserve texts or calls of one notice for a node. The node then reads which of them it has got.
+type Claims struct {
+	Notice fusion.ID `json:"notice"`
+	Node   string    `json:"node"`
+	Means  Medium    `json:"means"`
+	Lines  int       `json:"lines,omitempty"` // calls that the site may make at once
+	Items  []Claim   `json:"items"`
+}
+
+// Claim asks for one attempt. It fails if there was another one since the attempt After.
+type Claim struct {
+	Unit    fusion.Number `json:"unit"`
+	Attempt fusion.ID     `json:"attempt"`
+	After   fusion.ID     `json:"after,omitzero"`
+	Via     string        `json:"via,omitempty"`
+}
+
+// NoticeCall is a call that is under way. There is at most one for a person, whatever the notice.
+type NoticeCall struct {
+	Notice  fusion.ID     `json:"notice"`
+	Unit    fusion.Number `json:"unit"`
+	Node    string        `json:"node"`
+	Attempt fusion.ID     `json:"attempt"`
+}
 
 // Findings are news about recipients of this site. They come in batches, since there may be 50,000 recipients.
 type Findings struct {
 	Items []Finding `json:"items"`
 }
+
+// MaxFindings limits the findings or claims in one command.
+const MaxFindings = 100
 
 // Finding is one piece of news about a recipient. It is ignored if it no longer applies.
 type Finding struct {
@@ -67,14 +107,6 @@ func (r *Recipient) Confirm(p Proof, answersRequest bool) bool {
 	return RecordProof(p, &r.Confirmed, &r.Read, &r.Delivered, &r.Sent) || agreed
 }
 
-// SetIf sets a field if a condition holds, and returns the condition.
-func SetIf[T any](field *T, value T, when bool) bool {
-	if when {
-		*field = value
-	}
-	return when
-}
-
 // RecordProof sets a step of the evidence unless it is proved already, and the earlier steps that it implies.
 func RecordProof(p Proof, step *Proof, implied ...*Proof) bool {
 	if step.At != 0 {
@@ -96,70 +128,11 @@ func (r *Recipient) Tries(m Medium) *int {
 	return &r.Texts
 }
 
-// Claims reserve texts or calls of one notice for a node. The node then reads which of them it has got.
-type Claims struct {
-	Notice fusion.ID `json:"notice"`
-	Node   string    `json:"node"`
-	Means  Medium    `json:"means"`
-	Lines  int       `json:"lines,omitempty"` // calls that the site may make at once
-	Items  []Claim   `json:"items"`
-}
-
-// Claim asks for one attempt. It fails if there was another one since the attempt After.
-type Claim struct {
-	Unit    fusion.Number `json:"unit"`
-	Attempt fusion.ID     `json:"attempt"`
-	After   fusion.ID     `json:"after,omitzero"`
-	Via     string        `json:"via,omitempty"`
-}
-
-// NoticeCall is a call that is under way. There is at most one for a person, whatever the notice.
-type NoticeCall struct {
-	Notice  fusion.ID     `json:"notice"`
-	Unit    fusion.Number `json:"unit"`
-	Node    string        `json:"node"`
-	Attempt fusion.ID     `json:"attempt"`
-}
-
-func NoticeCallsKey() kv.Key { return table.Notice.Named("c") }
-
 // Renumbering is the last change of a recipient's telephone numbers. Their tries count from there.
 type Renumbering struct {
 	Round int `cbor:"1,keyasint"`           // grows with each change
 	Texts int `cbor:"2,keyasint,omitempty"` // the tries before it
 	Calls int `cbor:"3,keyasint,omitempty"`
-}
-
-// All keys of a notice's list begin with the notice's ID and a tag. These tags are used in several places.
-const (
-	RecipientTag  = "r" // site, unit → Recipient
-	changeTag     = "x" // number of a change → site and unit of its recipient
-	SiteTallyTag  = "s" // site → SiteTally
-	PlaceTallyTag = "p" // division → Tally
-	SilentSiteTag = "q" // site → SentSite
-	OutletTag     = "l" // medium, name → NoticeOutlet
-	AnswerTag     = "a" // site, unit → AnswerRow
-)
-
-func ListKey(id fusion.ID, kind string) kv.Key { return table.NoticeList.OfID(id).Text(kind) }
-func ProgressKey(id fusion.ID) kv.Key          { return ListKey(id, "m") }
-func ChangeKey(id fusion.ID, n uint64) kv.Key  { return ListKey(id, changeTag).U64(n) }
-
-func SiteTallyKey(id fusion.ID, s fusion.Site) kv.Key { return ListKey(id, SiteTallyTag).Site(s) }
-
-func RecipientKey(id fusion.ID, s fusion.Site, unit fusion.Number) kv.Key {
-	return ListKey(id, RecipientTag).Site(s).Number(unit)
-}
-
-// MaxListed limits the recipients in one command.
-const MaxListed = 500
-
-// NoticeListing adds recipients to a notice. Of people who are on its list already, only the duty changes.
-type NoticeListing struct {
-	Notice     fusion.ID   `json:"notice"`
-	Rules      []CallRule  `json:"rules,omitempty"` // count only if the notice has none yet
-	Recipients []Recipient `json:"recipients,omitempty"`
-	Complete   bool        `json:"complete,omitempty"` // these are the last ones for now
 }
 
 // NoticeProgress is the event of a change in a notice's list.
@@ -219,11 +192,8 @@ func (v *View) ForeignMembers(n Notice) (foreign []Unit, _ error) {
 	})
 }
 
-func ListedPrefix(unit fusion.Number) kv.Key { return table.Listed.Named("u").Number(unit) }
-func ListedBeganKey() kv.Key                 { return table.Listed.Named("s") }
-
 // NoticesOf returns the notices that list one of this site's people and came from a time on, the newest first.
-// Other people's notices cost nothing, except those from before the index began.
+// It reads the person's index, and searches all notices only for the time before that index was begun.
 func (v *View) NoticesOf(unit fusion.Number, from Millis) ([]fusion.ID, error) {
 	return kv.Ask(v.r, func(r kv.Source) (ids []fusion.ID) {
 		began, indexed := kv.Get[Millis](r, ListedBeganKey())
@@ -248,3 +218,34 @@ func (v *View) NoticesOf(unit fusion.Number, from Millis) ([]fusion.ID, error) {
 		return ids
 	})
 }
+
+// All keys of a notice's list begin with the notice's ID and a tag. These tags are used in several places.
+const (
+	RecipientTag  = "r" // site, unit → Recipient
+	changeTag     = "x" // number of a change → site and unit of its recipient
+	SiteTallyTag  = "s" // site → SiteTally
+	PlaceTallyTag = "p" // division → Tally
+	SilentSiteTag = "q" // site → SentSite
+	OutletTag     = "l" // medium, name → NoticeOutlet
+	AnswerTag     = "a" // site, unit → AnswerRow
+)
+
+// NoticeCallsKey is the prefix of the calls under way: unit → NoticeCall.
+func NoticeCallsKey() kv.Key { return table.Notice.Named("c") }
+
+// ListKey is the prefix of one kind of record in a notice's list; kind is one of the tags.
+func ListKey(id fusion.ID, kind string) kv.Key { return table.NoticeList.OfID(id).Text(kind) }
+
+func ProgressKey(id fusion.ID) kv.Key                 { return ListKey(id, "m") }
+func ChangeKey(id fusion.ID, n uint64) kv.Key         { return ListKey(id, changeTag).U64(n) }
+func SiteTallyKey(id fusion.ID, s fusion.Site) kv.Key { return ListKey(id, SiteTallyTag).Site(s) }
+
+func RecipientKey(id fusion.ID, s fusion.Site, unit fusion.Number) kv.Key {
+	return ListKey(id, RecipientTag).Site(s).Number(unit)
+}
+
+// ListedPrefix begins the index of the notices that list a person, by time.
+func ListedPrefix(unit fusion.Number) kv.Key { return table.Listed.Named("u").Number(unit) }
+
+// ListedBeganKey holds the time at which that index was begun. Older notices aren't in it.
+func ListedBeganKey() kv.Key { return table.Listed.Named("s") }

@@ -32,8 +32,8 @@ const (
 	Restored  = "restore"
 )
 
-// recoveredMark is set in the random bits of an incarnation that began after a lost quorum. Other sites see
-// only the number, and the mark tells them to stop following the nodes that the administrator has given up.
+// recoveredMark is bits 24 to 31, which are all set in an incarnation that began after a lost quorum. Other sites
+// see only the number, and the mark tells them to stop following the nodes that the administrator has given up.
 const recoveredMark = 0xFF << 24
 
 // NextIncarnation returns the incarnation of a new or restored site. It never has the mark of a recovery.
@@ -52,7 +52,8 @@ func RecoveredIncarnation(before uint64, random uint32) uint64 {
 // IsRecovery reports whether an incarnation began after a lost quorum.
 func IsRecovery(incarnation uint64) bool { return incarnation&recoveredMark == recoveredMark }
 
-// Recovers reports whether an incarnation is a recovery that takes another one's place at once.
+// Recovers reports whether an incarnation is a recovery that replaces another one at once: its counter is higher, or
+// it is the same and the other one is no recovery.
 func Recovers(incarnation, other uint64) bool {
 	counter, otherCounter := incarnation>>32, other>>32
 	return IsRecovery(incarnation) && (counter > otherCounter || (counter == otherCounter && !IsRecovery(other)))
@@ -80,8 +81,6 @@ func (v *View) Recovery(incarnation uint64) (Recovery, error) {
 	}
 	return r, err
 }
-func BackupNumbersKey() kv.Key { return table.Tree.Named("B") } // BackupNumbers
-func ReturnsKey() kv.Key       { return table.Tree.Named("w") } // ID → PendingReturn
 
 // BackupNumbers are the dialled numbers of a site's own people and lasting groups in its backup.
 type BackupNumbers struct {
@@ -94,11 +93,8 @@ func (v *View) BackupNumbers() (BackupNumbers, bool, error) {
 	return kv.Find[BackupNumbers](v.r, BackupNumbersKey())
 }
 
-// A restored site has lost the neighbours that it enrolled after its backup, and drops their plain ops. So these
-// write to it like any other member, until it has enrolled them again.
-
-func OneSidedKey() kv.Key { return table.Tree.Named("E") } // tree.Set
-
+// OneSided returns the restored sites that have forgotten us, since they enrolled us after their backup. They drop
+// our direct ops, so we write to them as to any other member of the tree, until they have enrolled us again.
 func OneSided(r kv.Source) tree.Set {
 	sites, _ := kv.Get[tree.Set](r, OneSidedKey())
 	return sites
@@ -111,3 +107,10 @@ func (v *View) HasForgotten(restored, neighbour fusion.Site) (bool, error) {
 		return !enrolled.Empty() && !enrolled.Has(neighbour)
 	})
 }
+
+func BackupNumbersKey() kv.Key { return table.Tree.Named("B") } // BackupNumbers
+func ReturnsKey() kv.Key       { return table.Tree.Named("w") } // ID → PendingReturn
+func OneSidedKey() kv.Key      { return table.Tree.Named("E") } // tree.Set
+
+// FirstIncarnation has the counter of a site that was never restored.
+const FirstIncarnation = 1 << 32

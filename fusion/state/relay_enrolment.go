@@ -1,7 +1,6 @@
 package state
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -10,38 +9,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// Outside the tree, a site sends only to the sites that it has enrolled. So each site tells
-// the home site which of the other sharing sites it reaches, and gets the names of the rest.
-
-// EnrolmentOp sorts the other sites that share the receiver's groups by whether the sender has enrolled them.
-type EnrolmentOp struct {
-	Enrolled []fusion.Site `cbor:"1,keyasint,omitempty"`
-	Missing  []fusion.Site `cbor:"2,keyasint,omitempty"`
-}
-
-// HeardEnrolment is a site's latest EnrolmentOp.
-type HeardEnrolment struct {
-	Op   EnrolmentOp `cbor:"1,keyasint"`
-	From Stamp       `cbor:"2,keyasint"`
-}
-
-func HeardEnrolmentKey(s fusion.Site) kv.Key { return table.Edit.Named("h").Site(s) }
-func ReportedNameKey(s fusion.Site) kv.Key   { return table.Edit.Named("n").Site(s) }
-
-// SiteName returns the name of another site, also of one that only shares a group with us. It is empty if the name
-// isn't known.
-func (v *View) SiteName(s fusion.Site) (string, error) {
-	return kv.Ask(v.r, func(r kv.Source) string {
-		if p, there := kv.Get[Peer](r, table.Peer.OfSite(s)); there {
-			return p.Name
-		}
-		name, _ := kv.Get[string](r, ReportedNameKey(s))
-		if name = cmp.Or(EntryOf(r, TreeOf(r), s).Name, PeerOf(r, s).Name, name); name != "" {
-			return name
-		}
-		return formerSiteName(r, s)
-	})
-}
+// Outside the tree, a site sends only to the sites that it has enrolled. So two sites may share a group and still
+// not reach each other; this file finds such gaps. Each site tells the group's home site which of the other sharing
+// sites it has enrolled, and is told the names of the rest.
 
 // SharingGap says that the messages, orders and recordings of one site in a shared group don't reach some others.
 type SharingGap struct {
@@ -73,8 +43,8 @@ func (v *View) SharingGaps() ([]SharingGap, error) {
 	})
 }
 
-// InDoubt returns the sites of a group that may not reach each other. Members of the tree do, and in a wide group
-// they are too many to say so.
+// InDoubt returns the sites of a group that may not reach each other. For a group of very many sites (IsWide) it
+// leaves out the members of the tree, which reach each other anyway.
 func InDoubt(r kv.Source, x GroupSharing) []fusion.Site {
 	if !IsWide(x.Sites) {
 		return x.Sites
@@ -82,6 +52,7 @@ func InDoubt(r kv.Source, x GroupSharing) []fusion.Site {
 	return tree.SetOf(x.Sites...).Minus(TreeOf(r).Members).List()
 }
 
+// gapOf returns the gap of another site in one of our groups, from that site's latest EnrolmentOp.
 func gapOf(r kv.Source, x GroupSharing, from fusion.Site) SharingGap {
 	heard, _ := kv.Get[HeardEnrolment](r, HeardEnrolmentKey(from))
 	rest := Without(Without(x.Sites, from), heard.Op.Enrolled...)
@@ -91,6 +62,18 @@ func gapOf(r kv.Source, x GroupSharing, from fusion.Site) SharingGap {
 		gap.Unknown = slices.DeleteFunc(gap.Unknown, members.Has)
 	}
 	return gap
+}
+
+// EnrolmentOp sorts the other sites that share the receiver's groups by whether the sender has enrolled them.
+type EnrolmentOp struct {
+	Enrolled []fusion.Site `cbor:"1,keyasint,omitempty"`
+	Missing  []fusion.Site `cbor:"2,keyasint,omitempty"`
+}
+
+// HeardEnrolment is a site's latest EnrolmentOp.
+type HeardEnrolment struct {
+	Op   EnrolmentOp `cbor:"1,keyasint"`
+	From Stamp       `cbor:"2,keyasint"`
 }
 
 // Sharings lists all shared groups, with the other sites that share each.
@@ -110,3 +93,6 @@ func Sharings(r kv.Source) (out []GroupSharing) {
 	})
 	return out
 }
+
+func HeardEnrolmentKey(s fusion.Site) kv.Key { return table.Edit.Named("h").Site(s) }
+func ReportedNameKey(s fusion.Site) kv.Key   { return table.Edit.Named("n").Site(s) }

@@ -6,10 +6,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// ReleaseName names the program that this site runs.
-type ReleaseName struct {
-	Name string `json:"name"`
-}
+// Sites tell each other which release they run, so that a sender can leave out what the receiver can't read.
 
 // Release is what one incarnation of a site is known to run.
 type Release struct {
@@ -20,10 +17,10 @@ type Release struct {
 	Seq         uint64 `cbor:"4,keyasint,omitempty"` // of the op that told the name
 }
 
-func OwnReleaseKey() kv.Key { return table.Release.Named("o") }
-
-func ReleasesKey(s fusion.Site) kv.Key                    { return table.Release.Named("p").Site(s) }
-func ReleaseKey(s fusion.Site, incarnation uint64) kv.Key { return ReleasesKey(s).U64(incarnation) }
+// ReleaseName names the program that this site runs.
+type ReleaseName struct {
+	Name string `json:"name"`
+}
 
 // releaseOf returns the release of the incarnation that we treat as the site. Each incarnation has its own,
 // since a restore may have brought an older program back.
@@ -55,3 +52,7 @@ func (v *View) OwnRelease() (Release, error) {
 func (v *View) Release(s fusion.Site) (Release, error) {
 	return kv.Ask(v.r, func(r kv.Source) Release { return releaseOf(r, s) })
 }
+
+func OwnReleaseKey() kv.Key                               { return table.Release.Named("o") }
+func ReleasesKey(s fusion.Site) kv.Key                    { return table.Release.Named("p").Site(s) }
+func ReleaseKey(s fusion.Site, incarnation uint64) kv.Key { return ReleasesKey(s).U64(incarnation) }

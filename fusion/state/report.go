@@ -10,6 +10,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// An incident is reported upwards in a series: a first report, follow-ups and a final report. This file has one
+// Report, and the ReportChain that tracks an incident's series. To "take a report over" is to sign for it (签收).
+
 // Report is one incident report (突发事件信息报告): this site's own, or one that came from a unit or a site below.
 // Only a draft's form changes; a later report corrects an earlier one.
 type Report struct {
@@ -73,9 +76,7 @@ type ReportReceipt struct {
 	Message fusion.ID `json:"message,omitzero"`
 }
 
-func ReportKey(id fusion.ID) kv.Key         { return table.Report.Named("r").ID(id) }
-func ReportsKey(incident fusion.ID) kv.Key  { return table.Report.Named("i").ID(incident) }
-func UnitReportsKey(n fusion.Number) kv.Key { return table.Report.Named("u").Number(n) }
+// Heading returns the title with the stage before it, such as 【初报】.
 func (r Report) Heading() string {
 	return "【" + report.Heading(r.Stage.coded(), r.Number) + "】" + r.Form.Title
 }
@@ -101,7 +102,7 @@ func (v *View) Reports(incident fusion.ID) ([]Report, error) {
 }
 
 // ReportsFrom lists the reports that a unit has sent, the newest first. If before isn't zero, the list
-// continues behind that report.
+// continues after that report.
 func (v *View) ReportsFrom(unit fusion.Number, before fusion.ID, limit int) ([]Report, error) {
 	return newest(v, UnitReportsKey(unit), span{before: before, limit: limit}, v.Report, func(r Report) Millis { return r.At }, nil)
 }
@@ -164,9 +165,6 @@ type ReportNote struct {
 	Text     string    `json:"text"`
 }
 
-func ChainKey(incident fusion.ID) kv.Key { return table.Report.Named("c").ID(incident) }
-func ActiveKey() kv.Key                  { return table.Report.Named("a") }
-
 // ReportChain returns the state of an incident's reporting.
 func (v *View) ReportChain(incident fusion.ID) (ReportChain, error) {
 	return one[ReportChain](v, ChainKey(incident), "chain_unknown", "chain of reports")
@@ -201,12 +199,6 @@ type ReportSigning struct {
 	Signer   string    `json:"signer,omitempty"` // the leader who agreed; empty: the user
 }
 
-// UnarrivedKey is the prefix of the index of our signed reports that the site above hasn't confirmed.
-func UnarrivedKey() kv.Key { return table.Report.Named("p") }
-
-// RedirectingKey is set while redirectReports has more to do.
-func RedirectingKey() kv.Key { return table.Tree.Named("d") }
-
 // UnarrivedReports lists our signed reports whose arrival the site above hasn't confirmed. A report that goes
 // on paper is listed only while its incident is open.
 func (v *View) UnarrivedReports() ([]Report, error) {
@@ -222,3 +214,17 @@ func UnarrivedReports(r kv.Source) (out []Report) {
 	}
 	return out
 }
+
+func ReportKey(id fusion.ID) kv.Key         { return table.Report.Named("r").ID(id) }
+func ReportsKey(incident fusion.ID) kv.Key  { return table.Report.Named("i").ID(incident) }
+func UnitReportsKey(n fusion.Number) kv.Key { return table.Report.Named("u").Number(n) }
+func ChainKey(incident fusion.ID) kv.Key    { return table.Report.Named("c").ID(incident) }
+
+// ActiveKey is the prefix of the index of the chains that View.ReportChains lists.
+func ActiveKey() kv.Key { return table.Report.Named("a") }
+
+// UnarrivedKey is the prefix of the index of our signed reports that the site above hasn't confirmed.
+func UnarrivedKey() kv.Key { return table.Report.Named("p") }
+
+// RedirectingKey is set while unconfirmed reports are still to be sent to a new parent site.
+func RedirectingKey() kv.Key { return table.Tree.Named("d") }

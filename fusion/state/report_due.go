@@ -10,6 +10,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// This file says when incident reports are due: the site's time limits for a first report, the schedule of regular
+// reports, and how the deadlines of a ReportChain change when the clock jumps or two incidents are merged.
+
 // ReportRules are a site's rules for its own reports. They differ from place to place.
 type ReportRules struct {
 	// Limits has one entry for incidents that aren't rated yet, then one for each level from 1 to 4.
@@ -52,25 +55,12 @@ const (
 	EarlyReportWindow = Millis(3600e3)
 )
 
-func Minutes(n int) Millis { return Millis(n) * 60_000 }
-
-// Earliest returns the earliest time that isn't 0.
-func Earliest(times ...Millis) (first Millis) {
-	for _, t := range times {
-		if t != 0 && (first == 0 || t < first) {
-			first = t
-		}
-	}
-	return first
-}
-
-func RulesKey() kv.Key { return table.Report.Named("s") }
-
+// ReportRulesOf returns the site's rules, or the default: minutes by telephone and in writing, for each level.
 func ReportRulesOf(r kv.Source) ReportRules {
 	if rules, there := kv.Get[ReportRules](r, RulesKey()); there {
 		return rules
 	}
-	return ReportRules{Limits: []ReportLimit{{0, 60}, {15, 30}, {15, 30}, {30, 60}, {0, 120}}}
+	return ReportRules{Limits: []ReportLimit{{0, 60}, {15, 30}, {15, 30}, {30, 60}, {0, 120}}} // unrated, 1 to 4
 }
 
 // ReportRules returns the site's rules, or the usual ones if it has set none.
@@ -139,7 +129,7 @@ func (ch *ReportChain) FixFutureStarts(now Millis) {
 	if ch.CountsDown() && ch.Learned+ch.Shift > now+MaxClockAhead {
 		ch.Shift = now - ch.Learned
 	}
-	// A regular report is never due later than at the next time but one.
+	// With a correct clock, a regular report is due at one of the next two scheduled times.
 	if ch.Times != nil && ch.Regular > ch.Times.After(ch.Times.After(now+EarlyReportWindow)) {
 		ch.Regular = ch.Times.After(now)
 	}
@@ -200,3 +190,17 @@ func (ch *ReportChain) Absorb(other ReportChain) {
 	ch.Phoned = cmp.Or(ch.Phoned, other.Phoned)
 	ch.Waiting += other.Waiting
 }
+
+func Minutes(n int) Millis { return Millis(n) * 60_000 }
+
+// Earliest returns the earliest time that isn't 0.
+func Earliest(times ...Millis) (first Millis) {
+	for _, t := range times {
+		if t != 0 && (first == 0 || t < first) {
+			first = t
+		}
+	}
+	return first
+}
+
+func RulesKey() kv.Key { return table.Report.Named("s") }

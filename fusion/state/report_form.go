@@ -91,7 +91,7 @@ func (f ReportForm) checkLists() error {
 	return nil
 }
 
-// Coded returns the form's numbers as a coded report, without a remark.
+// Coded returns the form's figures as a coded report, the short form for thin links, without a remark.
 func (f ReportForm) Coded(stage ReportStage, number int) (report.Form, error) {
 	place, _ := strconv.Atoi(fusion.Shorten(f.Division, countyDigits))
 	x := report.New(stage.coded(), cmp.Or(place, report.NoPlace), f.Kind)

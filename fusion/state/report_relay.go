@@ -10,6 +10,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// This file has the ways in which a report travels: from a unit to its site (FieldReport), from a site to the one
+// above (ReportOp, BriefOp), and the answer of the dispatcher who receives it (ReportReceiving).
+
 // FieldReport is a unit's report to its own site. Nobody has to sign it.
 type FieldReport struct {
 	Unit   fusion.Number `json:"unit"`
@@ -73,9 +76,8 @@ func (f ReportForm) AsText() string {
 	return fusion.Shorten(text+strings.TrimSpace(f.Text+"\n"+f.Requests), MaxText)
 }
 
-// A report goes to the site above twice: as a short brief, and in full ("the text"). Receipts come back: one
-// when the text has arrived, and one, with a name, when a dispatcher has taken the brief or the text over.
-
+// ReportOp is a full report for the site above. A short BriefOp is sent as well, for thin links. Receipts come back:
+// one when the full report has arrived, and one, with a name, when a dispatcher has signed for either.
 type ReportOp struct {
 	Report fusion.ID   `cbor:"1,keyasint"`
 	Thread fusion.ID   `cbor:"2,keyasint"`
@@ -98,6 +100,7 @@ type BriefOp struct {
 	Thread *fusion.ID `cbor:"4,keyasint,omitempty"` // absent in the first report of a thread
 }
 
+// Instruction returns the message that brings a receipt's note (批示) back to whoever has reported.
 func (r Report) Instruction(receipt ReportReceipt, office string) Message {
 	// "[Instruction] <note> (<office><name>'s instruction on <title>)"
 	text := fmt.Sprintf("【批示】%s（%s%s 对“%s”的批示）", receipt.Note, office, receipt.Name, r.Form.Title)

@@ -8,11 +8,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// The talkers' names of an order's sounds on every display. Nodes also use them to tell a reminder from the signal.
-const (
-	OrderSignalName   = "撤离信号"
-	OrderReminderName = "撤离提醒"
-)
+// A RollCall is a list of units, with who has answered. It serves two purposes. In a roll-call the units are rung
+// one after another. In an order, such as to evacuate, an alarm tone (the signal) is played to the groups, the
+// order's text is posted as a message, and each unit must confirm. fusion/notify/order gives orders.
 
 // RollCall (点名) calls the units in a list one after another, and records who answered. Those who answer join
 // the group and report there. With an Order, such as 撤离, nobody is called: the units have heard it, and
@@ -32,7 +30,7 @@ type RollCall struct {
 	Message fusion.ID `json:"message,omitzero"` // the order as a message
 
 	Unheard   bool `json:"unheard,omitempty"`   // the signal wasn't played, or not completely
-	Unwritten bool `json:"unwritten,omitempty"` // the message reached nobody
+	Unwritten bool `json:"unwritten,omitempty"` // the message could not be stored, so the order went by voice only
 
 	Groups []fusion.Number `json:"groups,omitempty"` // all groups of the order, if there are several
 
@@ -56,6 +54,16 @@ func (r RollCall) To() []fusion.Number {
 		return r.Groups
 	}
 	return []fusion.Number{r.Group}
+}
+
+// Answered counts the units that have answered.
+func (r RollCall) Answered() (n int) {
+	for _, e := range r.Called {
+		if e.State == RollAnswered {
+			n++
+		}
+	}
+	return n
 }
 
 // RollEntry is one unit in a roll-call.
@@ -86,40 +94,6 @@ func (e RollEntry) Same(x RollEntry) bool {
 	return e.Unit == x.Unit && e.Name == x.Name && e.Net == x.Net
 }
 
-// AsPayload returns the roll-call without the fields that only the record sets.
-func (r RollCall) AsPayload() RollCall {
-	r.Exercise, r.Site = "", 0
-	r.UntilCalledOff, r.CalledOff, r.CalledOffBy, r.Came = false, 0, "", 0
-	r.Called = slices.Clone(r.Called)
-	for i, e := range r.Called { // one odd name must not cost the whole list
-		r.Called[i].Name, r.Called[i].How = AsLabel(e.Name), AsLabel(e.How)
-	}
-	return r
-}
-
-func AsLabel(s string) string {
-	s = withoutControls(s, "")
-	if len(s) > MaxName {
-		return fusion.Shorten(s, MaxName-len("…")) + "…"
-	}
-	return s
-}
-
-// OrderText returns the text of an order as the record takes it, or the reason why it takes none.
-func OrderText(typed string) (string, error) {
-	text := withoutControls(typed, "\n\t")
-	return text, CheckText(text)
-}
-
-// RollByWord begins RollEntry.How if a user has spoken with the unit; the user's name follows.
-const RollByWord = "word:"
-
-// RollByKey is RollEntry.How for a unit that has pressed its talk key.
-const RollByKey = "key"
-
-// RollBySignature is RollEntry.How for a unit that has signed for the order's message.
-const RollBySignature = "message"
-
 // RollState is the state of a unit in a roll-call.
 type RollState string
 
@@ -130,6 +104,15 @@ const (
 	RollAnswered RollState = "answered" // 已应答
 	RollSilent   RollState = "silent"   // 未应答
 )
+
+// RollByWord begins RollEntry.How if a user has spoken with the unit; the user's name follows.
+const RollByWord = "word:"
+
+// RollByKey is RollEntry.How for a unit that has pressed its talk key.
+const RollByKey = "key"
+
+// RollBySignature is RollEntry.How for a unit that has signed for the order's message.
+const RollBySignature = "message"
 
 // RollEnd is the reason why a roll-call ended.
 type RollEnd string
@@ -149,14 +132,38 @@ const (
 	MaxRollLines = 50
 )
 
-// Answered counts the units that have answered.
-func (r RollCall) Answered() (n int) {
-	for _, e := range r.Called {
-		if e.State == RollAnswered {
-			n++
-		}
+// Displays show these as the talker's name while an order's signal or a later reminder plays: "evacuation signal"
+// and "evacuation reminder". Nodes also tell the two sounds apart by them.
+const (
+	OrderSignalName   = "撤离信号"
+	OrderReminderName = "撤离提醒"
+)
+
+// AsPayload prepares a roll-call for a RollCallSet command. It clears the fields that only Apply sets, and makes
+// each entry's Name and How valid labels, since one invalid label would have the whole command refused.
+func (r RollCall) AsPayload() RollCall {
+	r.Exercise, r.Site = "", 0
+	r.UntilCalledOff, r.CalledOff, r.CalledOffBy, r.Came = false, 0, "", 0
+	r.Called = slices.Clone(r.Called)
+	for i, e := range r.Called {
+		r.Called[i].Name, r.Called[i].How = AsLabel(e.Name), AsLabel(e.How)
 	}
-	return n
+	return r
+}
+
+// AsLabel makes any text pass CheckLabel: it removes control characters, and shortens it to MaxName octets.
+func AsLabel(s string) string {
+	s = withoutControls(s, "")
+	if len(s) > MaxName {
+		return fusion.Shorten(s, MaxName-len("…")) + "…"
+	}
+	return s
+}
+
+// OrderText returns an order's text without control characters, and the error if the record would refuse it.
+func OrderText(typed string) (string, error) {
+	text := withoutControls(typed, "\n\t")
+	return text, CheckText(text)
 }
 
 // RollCall finds a roll-call by its ID.

@@ -8,6 +8,31 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
+// People who haven't confirmed an order can be telephoned and texted by a call list, which is a kind of Notice. This
+// file links an order to its call lists, and carries confirmations both ways. A "tick" is a confirmation on the
+// order's own list.
+
+// OrderCallLists returns the call lists that were started for an order, and the ID for the next one. The IDs
+// follow from the order's, so two dispatchers who act at once start the same list.
+func (v *View) OrderCallLists(order fusion.ID) (lists []Notice, next fusion.ID, err error) {
+	for round := 0; ; round++ {
+		next = CallListID(order, round)
+		if list, err := v.Notice(next); err == nil {
+			lists = append(lists, list)
+			continue
+		}
+		// A refused command has used up its ID, so try the next round.
+		if _, used, err := v.Outcome(next); !used || err != nil {
+			return lists, next, err
+		}
+	}
+}
+
+// CallListID returns the ID of an order's call list. Rounds count from 0.
+func CallListID(order fusion.ID, round int) fusion.ID {
+	return order.Derive("call list " + strconv.Itoa(round))
+}
+
 // RollByCallList is RollEntry.How for a unit that has confirmed one of the order's call lists.
 const RollByCallList = "call_list"
 
@@ -15,7 +40,7 @@ const RollByCallList = "call_list"
 // signature, since nobody has verified the number.
 const RollByText = "text"
 
-// TickByCallList returns the RollEntry.How for a call list's confirmation, or "" if that doesn't count for the order.
+// TickByCallList returns the RollEntry.How for a call list's confirmation, or "" if there is none.
 func TickByCallList(p Proof) string {
 	switch {
 	case p.At == 0:
@@ -24,26 +49,6 @@ func TickByCallList(p Proof) string {
 		return RollByCallList
 	}
 	return RollByText
-}
-
-// OrderCallLists returns the call lists that were started for an order, and the ID for the next one. The IDs
-// follow from the order's, so two desks start the same list.
-func (v *View) OrderCallLists(order fusion.ID) (lists []Notice, next fusion.ID, err error) {
-	for round := 0; ; round++ {
-		next = CallListID(order, round)
-		if list, err := v.Notice(next); err == nil {
-			lists = append(lists, list)
-			continue
-		}
-		// The ID of a refused list is used up.
-		if _, used, err := v.Outcome(next); !used || err != nil {
-			return lists, next, err
-		}
-	}
-}
-
-func CallListID(order fusion.ID, round int) fusion.ID {
-	return order.Derive("call list " + strconv.Itoa(round))
 }
 
 // OrderOfCallList returns the ID of the order for which a notice is a call list, or zero.

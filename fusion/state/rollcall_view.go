@@ -12,7 +12,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// The iterators here give the newest list first, and have no limit. An error is their last item.
+// These are the queries for roll-calls and orders, both called "lists" here. A list is open while its people are
+// being called. An order stands while people must obey it, which may be much longer. The iterators give the newest
+// list first, and have no limit; an error is their last item.
 
 // OpenRollCalls visits the roll-calls and orders whose people are still being called.
 func (v *View) OpenRollCalls() iter.Seq2[RollCall, error] {
@@ -66,7 +68,7 @@ func (v *View) StandingOrdersOf(n fusion.Number, now Millis) iter.Seq2[RollCall,
 // RollCallSpan selects the lists that were open at some time from From to before To.
 type RollCallSpan struct {
 	From, To Millis    // To 0: no end
-	Before   fusion.ID // continues behind this list; nothing follows one that is gone
+	Before   fusion.ID // continues after this list; if that is deleted, the result is empty
 }
 
 // RollCallsIn visits the roll-calls and orders of a span.
@@ -90,6 +92,7 @@ func (v *View) RollCallsIn(span RollCallSpan) iter.Seq2[RollCall, error] {
 				return
 			}
 		}
+		// Lists that are still open may have begun before the lowest key.
 		older := func(s kv.Source) []kv.Key {
 			return slices.DeleteFunc(OpenRollCallKeys(s), func(k kv.Key) bool {
 				return bytes.Compare(k, lowest) >= 0 || bytes.Compare(k, above) >= 0
@@ -99,7 +102,8 @@ func (v *View) RollCallsIn(span RollCallSpan) iter.Seq2[RollCall, error] {
 	}
 }
 
-// bounds returns the first key above the span, and the lowest that a list which has ended in it can have.
+// bounds returns the range of keys to scan. Keys are ordered by start, so the range begins earlier than the span by
+// the duration of the longest list.
 func (span RollCallSpan) bounds(s kv.Source) (above, lowest kv.Key) {
 	longest, _ := kv.Get[Millis](s, LongestRollCallKey())
 	above = table.RollCall.Key().Time(int64(cmp.Or(span.To, math.MaxInt64)))
@@ -145,6 +149,7 @@ func (v *View) KeepingLists() *View {
 	return &View{View: v.View, r: v.r, lists: make(map[string]RollCall)}
 }
 
+// listAt reads a list, from the cache of KeepingLists if there is one.
 func (v *View) listAt(s kv.Source, k kv.Key) (r RollCall, there bool) {
 	if r, there = v.lists[string(k)]; there || k == nil {
 		return r, there
@@ -174,7 +179,7 @@ func (v *View) WholeOrder(order RollCall) (RollCall, error) {
 		if tick, found := telephoned[e.Unit]; found && (e.State != RollAnswered || tick.At <= e.At) {
 			rest.Called[i].State, rest.Called[i].At, rest.Called[i].How = RollAnswered, tick.At, tick.How
 		}
-		if closed := order.closedAt(); closed != 0 && rest.Called[i].At > closed { // only its receipt tells of it
+		if closed := order.closedAt(); closed != 0 && rest.Called[i].At > closed { // too late to count
 			rest.Called[i] = RollEntry{Unit: e.Unit, State: RollSilent, Absent: true}
 		}
 	}
@@ -190,6 +195,8 @@ func (r RollCall) closedAt() Millis {
 	return r.End
 }
 
+// Unlisted returns entries for the people for whom an order's list had no room. Those who have signed for its
+// message count as answered.
 func (r RollCall) Unlisted(s kv.Source) (entries []RollEntry) {
 	units, kept := kv.Get[[]fusion.Number](s, table.Unlisted.OfID(r.ID))
 	if !kept {
@@ -202,6 +209,7 @@ func (r RollCall) Unlisted(s kv.Source) (entries []RollEntry) {
 	return entries
 }
 
+// UnlistedNow works out who those people are, from the present and former members of the order's groups.
 func (r RollCall) UnlistedNow(s kv.Source) (units []fusion.Number) {
 	m, _ := kv.Get[Message](s, table.Message.OfID(r.Message))
 	self, _ := kv.Get[Site](s, table.Site.Key())
@@ -292,6 +300,7 @@ func (v *View) WithoutDoubles(list []RollEntry) ([]RollEntry, error) {
 	return rows, err
 }
 
+// TakeAnswer copies another entry's answer, unless this one has its own.
 func (e *RollEntry) TakeAnswer(from RollEntry) (taken bool) {
 	if taken = from.State == RollAnswered && e.State != RollAnswered; taken {
 		e.State, e.At, e.How = from.State, from.At, from.How

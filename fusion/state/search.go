@@ -11,17 +11,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// maxQuery limits the octets of a query.
-const maxQuery = 256
-
-// Query selects messages by their text.
-type Query struct {
-	Text   string             // in any letter case and width
-	Keep   func(Message) bool // whether the caller wants a message; nil: all
-	Before uint64             // continues a search: the value next that Search returned
-	Limit  int                // 0: DefaultLimit
-}
-
 // Search finds messages by their text, the newest first. It reads a limited number of candidates: next says
 // where to continue, and is 0 after the oldest message.
 func (v *View) Search(q Query) (found []Message, next uint64, err error) {
@@ -47,4 +36,15 @@ func (v *View) Search(q Query) (found []Message, next uint64, err error) {
 		})
 	})
 	return found, next, err
+}
+
+// maxQuery limits the octets of a query.
+const maxQuery = 256
+
+// Query selects messages by their text.
+type Query struct {
+	Text   string             // in any letter case and width
+	Keep   func(Message) bool // whether the caller wants a message; nil: all
+	Before uint64             // continues a search: the value next that Search returned
+	Limit  int                // 0: DefaultLimit
 }

@@ -11,13 +11,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// Limits of sign-offs.
-const (
-	MaxSignoffs    = 32 // requests at once
-	MaxSigners     = 16
-	MaxSignoffWait = 3600 // seconds
-)
-
 // Signoff is a warning or a response level that waits for a second person. It is deleted when it takes effect or is
 // withdrawn. A rejected one stays until a dispatcher withdraws it.
 type Signoff struct {
@@ -40,12 +33,18 @@ type Signoff struct {
 	Rejected *Signature      `json:"rejected,omitempty"` // who rejected it, and why
 }
 
-func SignoffKey(id fusion.ID) kv.Key { return table.Signoff.OfID(id) }
+// Limits of sign-offs.
+const (
+	MaxSignoffs    = 32 // requests at once
+	MaxSigners     = 16
+	MaxSignoffWait = 3600 // seconds
+)
 
 // CallList returns the ID of the call list that tells the signers.
 func (x Signoff) CallList() fusion.ID { return x.ID.Derive("signers") }
 
-// Due returns when a dispatcher may go ahead. A clock that was set back before the request must not hold it up.
+// Due returns when a dispatcher may go ahead without a signature. That is at once if there are no signers, or if the
+// clock was set back to before the request.
 func (x Signoff) Due(now Millis) Millis {
 	const skew = 60_000 // between the nodes of a site
 	if len(x.Signers) == 0 || now < x.At-skew {
@@ -108,6 +107,7 @@ const SignoffRule = "提请签发"
 // ErrSignoffWaits is the answer to a request that is stored, but has no effect yet.
 var ErrSignoffWaits = refuse.Conflict("signoff_waits", "nothing has gone out: it waits for a second person's sign-off")
 
+// Repeats reports whether a request asks for the same as another one that still waits.
 func (x Signoff) Repeats(other Signoff) bool {
 	if other.Rejected != nil {
 		return false
@@ -129,7 +129,7 @@ type Signature struct {
 	Note     string `json:"note,omitempty"` // the reason that was given
 }
 
-// Chinese words the signature for a record. It returns "" for nil: no sign-off was needed.
+// Chinese returns the signature as a Chinese sentence. It returns "" for nil: no sign-off was needed.
 func (s *Signature) Chinese() string {
 	if s == nil {
 		return ""
@@ -141,6 +141,7 @@ func (s *Signature) Chinese() string {
 	return who + "签发" + InBrackets(s.Note)
 }
 
+// InBrackets puts a note into Chinese brackets. A blank one gives "".
 func InBrackets(note string) string {
 	if Blank(note) {
 		return ""
@@ -161,3 +162,5 @@ func (x Signoff) CheckWaiting() error {
 	}
 	return nil
 }
+
+func SignoffKey(id fusion.ID) kv.Key { return table.Signoff.OfID(id) }

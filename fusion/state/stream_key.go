@@ -10,9 +10,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// MaxStreamKeys limits a site's stream keys.
-const MaxStreamKeys = 200
-
 // StreamKey lets one drone or encoder send its pictures, and do nothing else. ID, By and At are set by Apply.
 type StreamKey struct {
 	ID     fusion.ID       `json:"id"`
@@ -22,6 +19,9 @@ type StreamKey struct {
 	By     string          `json:"by"`               // the user who made it
 	At     Millis          `json:"at"`               // when it was made
 }
+
+// MaxStreamKeys limits a site's stream keys.
+const MaxStreamKeys = 200
 
 // StreamKeyHash returns the hash by which the record knows a key. People type keys, so case and spaces don't count.
 func StreamKeyHash(key string) []byte {

@@ -10,6 +10,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// TAK (Team Awareness Kit) is a family of map apps, such as ATAK. This file has the devices that may connect, the
+// items that each was sent, and what each has drawn: its own version of a drawing, and who was sent or told of it.
+
 // TAKDevice is an app or a program whose certificate names this ID. It belongs to a user or a partner, or is a feed.
 // Apply sets ID, Unit, By and At.
 type TAKDevice struct {
@@ -45,8 +48,6 @@ func (v *View) TAKDevice(id fusion.ID) (TAKDevice, error) {
 	return one[TAKDevice](v, table.TAK.OfID(id), "tak_device_unknown", "device")
 }
 
-func FormerDevicesKey() kv.Key { return table.Annotation.Named("d") }
-
 // FormerTAKDevices lists the ended devices that have left drawings or an alert. Each has the name of its unit.
 func (v *View) FormerTAKDevices() ([]TAKDevice, error) { return all[TAKDevice](v, FormerDevicesKey()) }
 
@@ -65,10 +66,8 @@ type TAKItemsChange struct {
 	Deleted []string  `json:"deleted,omitempty"` // uids
 }
 
-// Limits of a device's items. The oldest are forgotten.
+// MaxTAKItemsChanged limits the items in one TAKItemsChange.
 const MaxTAKItemsChanged = 500
-
-func TAKItemsKey(device fusion.ID) kv.Key { return table.Annotation.Named("s").ID(device) }
 
 // TAKItems lists the items that a device may have.
 func (v *View) TAKItems(device fusion.ID) ([]TAKItem, error) {
@@ -144,6 +143,7 @@ type OriginalDrawing struct {
 	Marked     bool      `json:"marked,omitempty"` // the end of its exercise deletes it
 }
 
+// DigestOfPlace returns a digest of a shape's points, rounded to five decimals: about a metre.
 func DigestOfPlace(s AnnotationShape) fusion.ID {
 	return fusion.ID{}.Derive(fmt.Sprintf("%.5f", s.Points))
 }
@@ -189,9 +189,7 @@ type DrawingReader struct {
 	At     Millis        `json:"at,omitempty"`     // Apply sets it if it is 0
 }
 
-func ToldDrawingsKey(device fusion.ID) kv.Key { return table.Annotation.Named("w").ID(device) }
-func ToldGroupKey(group fusion.Number) kv.Key { return table.Annotation.Named("g").Number(group) }
-
+// ToldDrawings lists a device's told drawings, without the groups that have ended since they were told.
 func ToldDrawings(r kv.Source, device fusion.ID) []ToldDrawing {
 	hasEnded := func(x DrawingReader) bool {
 		first, there := kv.Get[Millis](r, ToldGroupKey(x.Group))
@@ -208,3 +206,11 @@ func ToldDrawings(r kv.Source, device fusion.ID) []ToldDrawing {
 func (v *View) ToldDrawings(device fusion.ID) ([]ToldDrawing, error) {
 	return kv.Ask(v.r, func(r kv.Source) []ToldDrawing { return ToldDrawings(r, device) })
 }
+
+func FormerDevicesKey() kv.Key                { return table.Annotation.Named("d") }
+func TAKItemsKey(device fusion.ID) kv.Key     { return table.Annotation.Named("s").ID(device) }
+func ToldDrawingsKey(device fusion.ID) kv.Key { return table.Annotation.Named("w").ID(device) }
+
+// ToldGroupKey holds when a group was first told of a drawing. It is deleted with the group, whose number may be
+// reused.
+func ToldGroupKey(group fusion.Number) kv.Key { return table.Annotation.Named("g").Number(group) }

@@ -12,8 +12,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// A field terminal (野外终端) keeps a record of its own; it writes only to its home site. See Field terminals in
-// DESIGN.md.
+// A field terminal (野外终端) keeps a record of its own, and exchanges ops with its home site. This file has what the
+// home site sends it, what a terminal asks its own record, and how other sites of the tree know it as a guest. See
+// Field terminals in DESIGN.md.
 
 // MailOp carries a message from the home site to a terminal.
 type MailOp struct {
@@ -24,18 +25,16 @@ type MailOp struct {
 	Text        string          `cbor:"5,keyasint,omitempty"`
 	Attachments []Attachment    `cbor:"6,keyasint,omitempty"`
 	Sign        bool            `cbor:"7,keyasint,omitempty"`
-	Long        bool            `cbor:"8,keyasint,omitempty"` // see Message.long; since cluster version 6
+	Long        bool            `cbor:"8,keyasint,omitempty"` // see Message.Long; since cluster version 6
 }
 
-// HomeExercise is the latest exerciseOp that a terminal has.
+// HomeExercise is the latest that a terminal has been told of its home site's exercise.
 type HomeExercise struct {
 	Name string `cbor:"1,keyasint,omitempty"`
 	HLC  uint64 `cbor:"2,keyasint"`
 	// Ended is the HLC of the latest end. The next exercise may have the same name.
 	Ended uint64 `cbor:"3,keyasint,omitempty"`
 }
-
-func HomeExerciseKey() kv.Key { return table.Plan.Named("H") }
 
 // HomeExercise returns the name of the exercise at a terminal's home site, or "" if it knows of none.
 func (v *View) HomeExercise() (string, error) {
@@ -125,6 +124,7 @@ const (
 	maxListedBelow = 48 << 10
 )
 
+// fitTerminals leaves out the terminals of those children for which a roll has no room.
 func fitTerminals(children []tree.Entry) []tree.Entry {
 	room := maxListedBelow
 	for i, e := range children {
@@ -136,12 +136,13 @@ func fitTerminals(children []tree.Entry) []tree.Entry {
 	return children
 }
 
+// IsCutHere reports whether this site had enrolled a terminal itself, with the same key, and has cut it out.
 func IsCutHere(r kv.Source, guest Peer) bool {
 	old, _ := kv.Get[Peer](r, table.Peer.OfSite(guest.Site))
 	return old.Cut != 0 && !old.Uninvited && slices.Equal(old.Key, guest.Key)
 }
 
-// maxToldRevocations keeps an Outlook within a greeting.
+// maxToldRevocations keeps an Outlook small enough for the greeting that opens a link.
 const maxToldRevocations = 24
 
 // Outlook returns what our field terminals are told of the tree.
@@ -196,3 +197,5 @@ func (v *View) Refusal(id fusion.ID) (SendRefusal, bool, error) {
 func (v *View) ReceiptWaits(r Receipt) (bool, error) {
 	return kv.Ask(v.r, func(s kv.Source) bool { return ledger.Waits(s, r.Recipient.Site(), ReceiptRef(r)) })
 }
+
+func HomeExerciseKey() kv.Key { return table.Plan.Named("H") }

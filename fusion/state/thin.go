@@ -8,10 +8,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// ReadsDenseFrames reports whether a neighbour reads the frames that thin links use since release 0.4.
-func (v *View) ReadsDenseFrames(s fusion.Site) (bool, error) {
-	return kv.Ask(v.r, func(r kv.Source) bool { return !MayRun03(r, s) })
-}
+// A thin link, such as shortwave or Beidou, is so slow that ops queue for it. This file lets a dispatcher see what
+// waits (Cargo) and change its order (ThinMove), and finds the sites that are reached over such a link.
 
 // Cargo is what an op brings, as a dispatcher knows it.
 type Cargo struct {
@@ -52,21 +50,6 @@ func (v *View) CargoOf(o *op.Op) (Cargo, error) {
 	})
 }
 
-// ThinFurtherOn returns those of some sites whose way begins with a fast link, and has a thin one further on.
-func (v *View) ThinFurtherOn(sites tree.Set) (tree.Set, error) {
-	return kv.Ask(v.r, func(r kv.Source) (thin tree.Set) {
-		routes, t := RoutesOf(r), TreeOf(r)
-		for s := range sites.Minus(routes.Fast).All() {
-			parent := t.Parents.Get(s)
-			untried := routes.Reachable.Has(parent) && LinksOf(r, parent).Untried.Has(s)
-			if routes.Fast.Has(routes.Next.Get(s)) && (untried || routes.Reachable.Has(s)) {
-				thin.Add(s)
-			}
-		}
-		return thin
-	})
-}
-
 // The values of ThinMove.To.
 const (
 	MoveForward = "forward" // before everything but calls for help
@@ -92,10 +75,30 @@ type MovedOp struct {
 // MaxThinMoves limits the moved ops that still wait.
 const MaxThinMoves = 100
 
-func ThinMovesKey() kv.Key { return table.Circular.Named("M") } // []MovedOp
-
 // ThinMoves lists the moves, the oldest first. Some of their ops may have arrived since.
 func (v *View) ThinMoves() ([]MovedOp, error) {
 	list, _, err := kv.Find[[]MovedOp](v.r, ThinMovesKey())
 	return list, err
 }
+
+// ThinFurtherOn returns those of some sites whose way begins with a fast link, and has a thin one further on.
+func (v *View) ThinFurtherOn(sites tree.Set) (tree.Set, error) {
+	return kv.Ask(v.r, func(r kv.Source) (thin tree.Set) {
+		routes, t := RoutesOf(r), TreeOf(r)
+		for s := range sites.Minus(routes.Fast).All() {
+			parent := t.Parents.Get(s)
+			untried := routes.Reachable.Has(parent) && LinksOf(r, parent).Untried.Has(s)
+			if routes.Fast.Has(routes.Next.Get(s)) && (untried || routes.Reachable.Has(s)) {
+				thin.Add(s)
+			}
+		}
+		return thin
+	})
+}
+
+// ReadsDenseFrames reports whether a neighbour reads the frames that thin links use since release 0.4.
+func (v *View) ReadsDenseFrames(s fusion.Site) (bool, error) {
+	return kv.Ask(v.r, func(r kv.Source) bool { return !MayRun03(r, s) })
+}
+
+func ThinMovesKey() kv.Key { return table.Circular.Named("M") } // []MovedOp

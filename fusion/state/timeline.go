@@ -11,6 +11,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// A timeline is a review of what happened in a span of time. A site may gather the timelines of the sites below: it
+// sends each a TimelineQuestion, and keeps the files of the answer as a TimelineCopy. Their clocks may differ from
+// ours, so each Gathering also has a measured or entered offset.
+
 // Timeline names the span of time that a review looks at. Its items are read from the record when they are needed.
 type Timeline struct {
 	ID    fusion.ID       `json:"id"`
@@ -51,9 +55,6 @@ const (
 	MaxTimelineSpan  = Millis(92 * 24 * 3600e3)
 )
 
-func TimelinesKey() kv.Key                 { return table.Timeline.Named("t") }
-func TimelineMarksKey(id fusion.ID) kv.Key { return table.Timeline.Named("m").ID(id) }
-
 // Timelines lists the timelines, the one that begins last first.
 func (v *View) Timelines() ([]Timeline, error) {
 	list, err := all[Timeline](v, TimelinesKey())
@@ -72,33 +73,6 @@ func (v *View) TimelineMarks(timeline fusion.ID) ([]TimelineMark, error) {
 	slices.SortStableFunc(list, func(a, b TimelineMark) int { return cmp.Compare(a.At, b.At) })
 	return list, err
 }
-
-// ClockCorrection says by hand how much a site's clock was ahead during a timeline. Comparing clocks can't tell that
-// if one was set afterwards.
-type ClockCorrection struct {
-	Timeline fusion.ID   `json:"timeline"`
-	Site     fusion.Site `json:"site"`
-	Ahead    Millis      `json:"ahead,omitempty"`
-	Measured bool        `json:"measured,omitempty"` // go back to the comparison of the clocks
-}
-
-// EnteredClock is a ClockCorrection as a gathering keeps it.
-type EnteredClock struct {
-	Ahead Millis `cbor:"1,keyasint"`
-	By    string `cbor:"2,keyasint"`
-	At    Millis `cbor:"3,keyasint"`
-}
-
-// AheadBy returns the correction that counts: the entered one, and else the measured one.
-func (g Gathering) AheadBy(measured ClockBounds) Millis {
-	if g.Entered != nil {
-		return g.Entered.Ahead
-	}
-	return measured.Ahead()
-}
-
-// CopyAhead returns by how much the times of the copy are ahead of ours.
-func (g Gathering) CopyAhead() Millis { return g.AheadBy(g.Copy.Clock) }
 
 // This is the side of the site that is asked for its timeline. A job packs the answer, since Apply writes no files.
 
@@ -145,10 +119,8 @@ type OwedTimeline struct {
 	Answer   *TimelineAnswer  `cbor:"4,keyasint,omitempty"` // its files are kept for the asker to fetch
 }
 
-// Limits of answers.
+// MaxTimelineParts limits the files of one answer.
 const MaxTimelineParts = 400
-
-func OwedTimelinesKey() kv.Key { return table.Timeline.Named("o") }
 
 // Attachment describes the part as a stored file.
 func (p TimelinePart) Attachment() Attachment {
@@ -202,7 +174,7 @@ type ClockBounds struct {
 	Most  Millis `cbor:"2,keyasint"`
 }
 
-// Ahead returns the best estimate. Clocks that may agree are taken to, since most follow a time server.
+// Ahead returns the best estimate. If the bounds include 0 it is 0, since most clocks follow a time server.
 func (b ClockBounds) Ahead() Millis {
 	if b.Least <= 0 && b.Most >= 0 {
 		return 0
@@ -213,14 +185,39 @@ func (b ClockBounds) Ahead() Millis {
 // Doubt returns how wrong Ahead can be.
 func (b ClockBounds) Doubt() Millis { return max(b.Most-b.Ahead(), b.Ahead()-b.Least) }
 
+// ClockCorrection says by hand how much a site's clock was ahead during a timeline. Comparing clocks can't tell that
+// if one was set afterwards.
+type ClockCorrection struct {
+	Timeline fusion.ID   `json:"timeline"`
+	Site     fusion.Site `json:"site"`
+	Ahead    Millis      `json:"ahead,omitempty"`
+	Measured bool        `json:"measured,omitempty"` // go back to the comparison of the clocks
+}
+
+// EnteredClock is a ClockCorrection as a gathering keeps it.
+type EnteredClock struct {
+	Ahead Millis `cbor:"1,keyasint"`
+	By    string `cbor:"2,keyasint"`
+	At    Millis `cbor:"3,keyasint"`
+}
+
+// AheadBy returns the correction that counts: the entered one, and else the measured one.
+func (g Gathering) AheadBy(measured ClockBounds) Millis {
+	if g.Entered != nil {
+		return g.Entered.Ahead
+	}
+	return measured.Ahead()
+}
+
+// CopyAhead returns by how much the times of the copy are ahead of ours.
+func (g Gathering) CopyAhead() Millis { return g.AheadBy(g.Copy.Clock) }
+
 const (
 	// MaxGathered limits the sites of one timeline, since each page of it reads from all.
 	MaxGathered = 256
 	// MaxGatheredAtOnce limits the sites of one command.
 	MaxGatheredAtOnce = 64
 )
-
-func GatheringsKey(timeline fusion.ID) kv.Key { return table.Timeline.Named("g").ID(timeline) }
 
 // ErrTooManyGathered is the refusal of more than MaxGathered sites.
 func ErrTooManyGathered() error {
@@ -268,14 +265,12 @@ func (x TimelineCopy) Begins() Millis {
 	return cmp.Or(x.From, x.Parts[0].From-x.Clock.Ahead())
 }
 
+// Expired reports whether retention drops the copy: its grace is over, and it begins before the cut-off.
 func (x TimelineCopy) Expired(r kv.Source, e ExpireChange) bool {
 	return x.Came < e.Now-copyGrace && x.Begins() < CopyCutOff(r, e, x.Media)
 }
 
 // An erasure hides gathered copies at once. Retention deletes them, since they may be too many for one command.
-
-// ErasuresKey has by site when a person was last erased there, until retention has deleted the copies.
-func ErasuresKey() kv.Key { return table.Timeline.Named("e") }
 
 // ErasedAt returns the time of an erasure at a site or here that retention hasn't carried out yet, or 0.
 func ErasedAt(r kv.Source, site fusion.Site) Millis {
@@ -294,3 +289,12 @@ func (g Gathering) AfterErasure(at Millis) (Gathering, bool) {
 	}
 	return g, false
 }
+
+func TimelinesKey() kv.Key                    { return table.Timeline.Named("t") }
+func TimelineMarksKey(id fusion.ID) kv.Key    { return table.Timeline.Named("m").ID(id) }
+func OwedTimelinesKey() kv.Key                { return table.Timeline.Named("o") }
+func GatheringsKey(timeline fusion.ID) kv.Key { return table.Timeline.Named("g").ID(timeline) }
+
+// ErasuresKey is the prefix of site → when a person was last erased there. An entry stays until retention has
+// deleted the copies.
+func ErasuresKey() kv.Key { return table.Timeline.Named("e") }

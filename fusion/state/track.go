@@ -10,6 +10,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// A track is the history of a unit's locations. Its points are kept in three tiers, with at most one point for each
+// step of 10 seconds, 1 minute or 10 minutes. Points move to a coarser tier as they age ("thinning"), so a query
+// joins all tiers.
+
 // StoredPoint is a unit's newest fix in one step of time. Its keys are numbers, since there are millions.
 type StoredPoint struct {
 	Lat      float64 `cbor:"1,keyasint"`
@@ -24,6 +28,7 @@ type StoredPoint struct {
 // TrackTier is a degree of thinning. Points move to the next one as they age.
 type TrackTier byte
 
+// The tiers, the finest first. TrackTiers is their number.
 const (
 	FineTier TrackTier = iota
 	minuteTier
@@ -31,25 +36,7 @@ const (
 	TrackTiers
 )
 
-func (t TrackTier) step() Millis     { return [TrackTiers]Millis{10e3, 60e3, trackGap}[t] }
-func (t TrackTier) Index() kv.Key    { return append(table.TrackTime.Key(), '0'+byte(t)) }
-func (t TrackTier) CountKey() kv.Key { return append(table.Track.Named("n"), byte(t)) }
-
-func (t TrackTier) Points(unit fusion.Number) kv.Key { return append(TrackKey(unit), byte(t)) }
-
-func (t TrackTier) PointKey(unit fusion.Number, at Millis) kv.Key {
-	return t.Points(unit).Time(int64(at - at%t.step()))
-}
-
-func (t TrackTier) IndexKey(unit fusion.Number, at Millis) kv.Key {
-	return t.Index().Time(int64(at)).Number(unit)
-}
-
-func SplitTrackIndex(k kv.Key) (unit fusion.Number, at Millis) {
-	return k.LastNumber(), Millis(k[:len(k)-4].LastU64())
-}
-
-func TrackKey(unit fusion.Number) kv.Key { return table.Track.Named("p").Number(unit) }
+func (t TrackTier) step() Millis { return [TrackTiers]Millis{10e3, 60e3, trackGap}[t] }
 
 // TrackPolicy says how long a site keeps tracks.
 type TrackPolicy struct {
@@ -59,8 +46,6 @@ type TrackPolicy struct {
 }
 
 const TrackDay = Millis(24 * 3600e3)
-
-func TrackPolicyKey() kv.Key { return table.Track.Named("r") }
 
 func TrackPolicyOf(r kv.Source) TrackPolicy {
 	if p, there := kv.Get[TrackPolicy](r, TrackPolicyKey()); there {
@@ -80,8 +65,7 @@ func (p TrackPolicy) CutOff(now Millis) Millis {
 // TrackPolicy returns the policy in force.
 func (v *View) TrackPolicy() (TrackPolicy, error) { return kv.Ask(v.r, TrackPolicyOf) }
 
-func ErasedTracksKey() kv.Key { return table.Track.Named("e") }
-
+// TrackErased reports whether a unit's track is erased. Queries hide its points until retention has deleted them.
 func TrackErased(r kv.Source, unit fusion.Number) bool {
 	return kv.Has(r, ErasedTracksKey().Number(unit))
 }
@@ -116,7 +100,8 @@ func (p unitPoint) shown() TrackPoint {
 	return TrackPoint{Fix: f, Learned: p.At + p.Delay}
 }
 
-// firstPoints joins the points of all tiers. A fix that came again after thinning is in two of them.
+// firstPoints sorts the points of several tiers, and returns at most limit. It drops duplicates: a fix that came
+// again after thinning is in two tiers.
 func firstPoints(list []unitPoint, limit int) []unitPoint {
 	slices.SortFunc(list, func(a, b unitPoint) int {
 		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.unit, b.unit), cmp.Compare(a.Delay, b.Delay))
@@ -192,8 +177,8 @@ func (v *View) PointBefore(unit fusion.Number, from, to Millis) (p TrackPoint, t
 	return p, there, err
 }
 
-// PointsBefore returns each unit's last point of [from, to). If this site learned of that only afterwards, the last
-// one that it knew in time comes first.
+// PointsBefore returns each unit's last point of [from, to). If that point reached this site only after to, it is
+// preceded by the last one that the site knew at that time.
 func (v *View) PointsBefore(from, to Millis) ([]TrackPoint, error) {
 	return kv.Ask(v.r, func(r kv.Source) (points []TrackPoint) {
 		for unit := nextTracked(r, 0); unit != 0; unit = nextTracked(r, unit) {
@@ -222,7 +207,8 @@ func nextTracked(r kv.Source, after fusion.Number) (unit fusion.Number) {
 	return unit
 }
 
-// lastPoint asks the finest tier first, since it has the newest points.
+// lastPoint returns a unit's last point of [from, to) that this site knew by learnedBy. The finest tier has the
+// newest points, so it is read first.
 func lastPoint(r kv.Source, unit fusion.Number, from, to, learnedBy Millis) (last TrackPoint, there bool) {
 	for t := FineTier; t < TrackTiers && !there && !TrackErased(r, unit); t++ {
 		kv.Each(r, t.Points(unit), t.PointKey(unit, to), kv.Descending, func(_ kv.Key, p StoredPoint) bool {
@@ -249,3 +235,27 @@ func (v *View) TracksKeptFrom(now Millis) (Millis, error) {
 		return from
 	})
 }
+
+// A tier has its points by unit and step (Points, PointKey), an index of them by time and unit (Index, IndexKey),
+// and their count (CountKey).
+func (t TrackTier) Index() kv.Key    { return append(table.TrackTime.Key(), '0'+byte(t)) }
+func (t TrackTier) CountKey() kv.Key { return append(table.Track.Named("n"), byte(t)) }
+
+func (t TrackTier) Points(unit fusion.Number) kv.Key { return append(TrackKey(unit), byte(t)) }
+
+func (t TrackTier) PointKey(unit fusion.Number, at Millis) kv.Key {
+	return t.Points(unit).Time(int64(at - at%t.step()))
+}
+
+func (t TrackTier) IndexKey(unit fusion.Number, at Millis) kv.Key {
+	return t.Index().Time(int64(at)).Number(unit)
+}
+
+// SplitTrackIndex decodes an IndexKey, which ends with the unit's 4 octets.
+func SplitTrackIndex(k kv.Key) (unit fusion.Number, at Millis) {
+	return k.LastNumber(), Millis(k[:len(k)-4].LastU64())
+}
+
+func TrackKey(unit fusion.Number) kv.Key { return table.Track.Named("p").Number(unit) }
+func TrackPolicyKey() kv.Key             { return table.Track.Named("r") }
+func ErasedTracksKey() kv.Key            { return table.Track.Named("e") }

@@ -10,32 +10,27 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// TreeSummary is the event for a change of the tree or its routes.
-type TreeSummary struct {
-	Root  fusion.Site `json:"root"`  // the site at the top
-	Sites int         `json:"sites"` // how many the tree has
-}
+// This file reads the tree of sites from the record. Each site signs two statements: its roll, with its parent,
+// children and revocations, and its links. The tree and the routes are computed from those, and stored. See
+// fusion/relay/tree/DESIGN.md.
 
-func TreeKey() kv.Key           { return table.Tree.Named("t") } // tree.Tree
-func RoutesKey() kv.Key         { return table.Tree.Named("r") } // tree.Routes
-func RevocationsKey() kv.Key    { return table.Tree.Named("v") } // all that are in force
-func OwnRevocationsKey() kv.Key { return table.Tree.Named("x") } // those that this site has made
-func OwedStatementsKey() kv.Key { return table.Tree.Named("o") } // neighbour → OwedStatements
-func SubtreeSharesKey() kv.Key  { return table.Tree.Named("g") } // our group → GroupSharing with Below
-func ResharingKey() kv.Key      { return table.Tree.Named("h") } // our group → sites that need it anew
-
-func StatementsKey(kind tree.Kind) kv.Key { return append(table.Tree.Named("s"), byte(kind)) } // site → tree.Statement
+// Tree returns the tree of sites. It is empty if this site has neither a parent nor children.
+func (v *View) Tree() (*tree.Tree, error) { return kv.Ask(v.r, TreeOf) }
 
 func TreeOf(r kv.Source) *tree.Tree {
 	t, _ := kv.Get[tree.Tree](r, TreeKey())
 	return &t
 }
 
+// Routes says by which neighbour each member of the tree is reached.
+func (v *View) Routes() (tree.Routes, error) { return kv.Ask(v.r, RoutesOf) }
+
 func RoutesOf(r kv.Source) tree.Routes {
 	routes, _ := kv.Get[tree.Routes](r, RoutesKey())
 	return routes
 }
 
+// StatementOf returns a site's latest statement of a kind, or zero.
 func StatementOf(r kv.Source, kind tree.Kind, s fusion.Site) tree.Statement {
 	x, _ := kv.Get[tree.Statement](r, StatementsKey(kind).Site(s))
 	return x
@@ -73,6 +68,7 @@ func EntryOf(r kv.Source, t *tree.Tree, s fusion.Site) tree.Entry {
 var ErrNoMember = fusion.E(fusion.NotAllowed, "peer_unknown",
 	"one of the two sites doesn't know the other as a member of its tree; use an invitation")
 
+// MemberOf returns a member's number and key. It is zero for any other site, and for one that was cut out here.
 func MemberOf(r kv.Source, s fusion.Site) (id tree.Identity) {
 	if t := TreeOf(r); t.Members.Has(s) && PeerOf(r, s).Cut == 0 {
 		id = EntryOf(r, t, s).Identity
@@ -134,12 +130,6 @@ func Neighbours(r kv.Source) []Peer {
 	return slices.DeleteFunc(kv.List[Peer](r, table.Peer.Key()), func(p Peer) bool { return !p.Enrolled() || p.Site.Terminal() })
 }
 
-// Tree returns the tree of sites. It is empty if this site has neither a parent nor children.
-func (v *View) Tree() (*tree.Tree, error) { return kv.Ask(v.r, TreeOf) }
-
-// Routes says by which neighbour each member of the tree is reached.
-func (v *View) Routes() (tree.Routes, error) { return kv.Ask(v.r, RoutesOf) }
-
 // Revocations lists the sites that were cut out of the tree.
 func (v *View) Revocations() ([]tree.Revocation, error) {
 	return kv.Ask(v.r, func(r kv.Source) []tree.Revocation { return RevocationsAt(r, RevocationsKey()) })
@@ -185,7 +175,8 @@ type TreeHealth struct {
 	HasApplicants bool
 }
 
-// orphansAlarmFor is short, since a township may never return, or a thief may have invented it.
+// orphansAlarmFor is how long orphans count as a problem. It is short, since an orphaned township may never return,
+// or may have been invented by whoever stole its parent's server.
 const orphansAlarmFor = Millis(24 * 3600_000)
 
 // TreeHealth reads only a few records, however large the tree is.
@@ -216,6 +207,7 @@ func (v *View) TreeHealth() (TreeHealth, error) {
 	})
 }
 
+// hasUnplaced reports whether files are carried to a site that has never told its code or its parent.
 func hasUnplaced(r kv.Source) bool {
 	place, _ := kv.Get[SitePlace](r, PlaceKey())
 	return place.Code != "" && slices.ContainsFunc(CarriedSites(r).List(), func(s fusion.Site) bool {
@@ -224,5 +216,19 @@ func hasUnplaced(r kv.Source) bool {
 	})
 }
 
-// FirstIncarnation has the counter of a site that was never restored.
-const FirstIncarnation = 1 << 32
+// TreeSummary is the event for a change of the tree or its routes.
+type TreeSummary struct {
+	Root  fusion.Site `json:"root"`  // the site at the top
+	Sites int         `json:"sites"` // how many the tree has
+}
+
+func TreeKey() kv.Key           { return table.Tree.Named("t") } // tree.Tree
+func RoutesKey() kv.Key         { return table.Tree.Named("r") } // tree.Routes
+func RevocationsKey() kv.Key    { return table.Tree.Named("v") } // all that are in force
+func OwnRevocationsKey() kv.Key { return table.Tree.Named("x") } // those that this site has made
+func OwedStatementsKey() kv.Key { return table.Tree.Named("o") } // neighbour → OwedStatements
+func SubtreeSharesKey() kv.Key  { return table.Tree.Named("g") } // our group → GroupSharing with Below
+func ResharingKey() kv.Key      { return table.Tree.Named("h") } // our group → sites that need it anew
+
+// StatementsKey is the prefix of the statements of one kind: site → tree.Statement.
+func StatementsKey(kind tree.Kind) kv.Key { return append(table.Tree.Named("s"), byte(kind)) }

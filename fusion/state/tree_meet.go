@@ -9,7 +9,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// Two members meet when a device or a file connects them. See "Any two members" in fusion/relay/THIN.md.
+// Two members of the tree "meet" when a thin link or a carried file connects them. They become neighbours without an
+// invitation, with the keys that the tree gives: see "Any two members" in fusion/relay/THIN.md. The file ends with
+// orphans: sites that have left the tree because a site above them was cut out.
 
 // Meeting makes a member of the tree a neighbour, unless it is one.
 type Meeting struct {
@@ -59,19 +61,19 @@ func (v *View) MeetingDue(x Meeting) (due bool, refusal error) {
 	return due, refusal
 }
 
-// CarriedKey holds the neighbours to which files are carried, until a fast way leads there.
-func CarriedKey() kv.Key { return table.Tree.Named("C") }
-
+// CarriedSites returns the neighbours to which files are carried.
 func CarriedSites(r kv.Source) tree.Set {
 	sites, _ := kv.Get[tree.Set](r, CarriedKey())
 	return sites
 }
 
+// MayCarry reports whether a site can be added to CarriedSites: it is no terminal, and no fast route leads there.
 func MayCarry(r kv.Source, s fusion.Site) bool {
 	return !s.Terminal() && !RoutesOf(r).Fast.Or(CarriedSites(r)).Has(s)
 }
 
-// AlertsForStick lists the untaken alerts whose next site above only a stick may reach. A command asks one such site.
+// AlertsForStick lists the untaken alerts to put on a USB stick, since no link is known to reach the next site
+// above.
 func AlertsForStick(r kv.Source, x Meeting) []Alert {
 	self, _ := kv.Get[Site](r, table.Site.Key())
 	t := TreeOf(r)
@@ -79,7 +81,7 @@ func AlertsForStick(r kv.Source, x Meeting) []Alert {
 		return nil
 	}
 	reachable := RoutesOf(r).Reachable
-	// A parent that died behind a thin link seems reachable for an hour, but whoever drives past it knows better.
+	// A dead parent seems reachable over a thin link for an hour. If the stick bypasses it, trust only fast links.
 	SetIf(&reachable, RoutesOf(r).Fast, x.Site != t.Parents.Get(self.Number))
 	return slices.DeleteFunc(OpenAlerts(r), func(a Alert) bool {
 		x := ClimbOf(r, a)
@@ -114,7 +116,8 @@ func (v *View) Orphans() ([]tree.Entry, error) {
 	})
 }
 
-// Orphan is kept apart from the rolls, since a new server may take the revoked one's number, and replace its roll.
+// Orphan is a site below one that was revoked. It is stored apart from the rolls, since a new server may take the
+// revoked site's number, and replace its roll.
 type Orphan struct {
 	Entry   tree.Entry    `cbor:"1,keyasint"`
 	Revoked tree.Identity `cbor:"2,keyasint"` // the site above it
@@ -122,9 +125,7 @@ type Orphan struct {
 	Since   Millis        `cbor:"4,keyasint"`
 }
 
-func OrphansKey() kv.Key { return table.Tree.Named("p") } // []orphan
-
-// OrphansWithin lists those whose site above was revoked within a time.
+// OrphansWithin lists the orphans whose site above was revoked less than age ago.
 func OrphansWithin(r kv.Source, age Millis) []Orphan {
 	list, _ := kv.Get[[]Orphan](r, OrphansKey())
 	if len(list) == 0 {
@@ -151,3 +152,8 @@ func formerSiteName(r kv.Source, s fusion.Site) string {
 	}
 	return RollOf(r, s).Self.Name
 }
+
+// CarriedKey holds the neighbours to which files are carried, until a fast way leads there.
+func CarriedKey() kv.Key { return table.Tree.Named("C") }
+
+func OrphansKey() kv.Key { return table.Tree.Named("p") } // []Orphan

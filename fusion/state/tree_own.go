@@ -16,40 +16,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// A child reads all that is shared with the sites below, so a neighbour can't become one by saying so. See Trust in
-// fusion/relay/tree/DESIGN.md.
-
-// MereNeighbour marks an enrolled site that may not be our child.
-type MereNeighbour struct {
-	Asks bool `cbor:"1,keyasint,omitempty"` // it names us as its parent
-}
-
-func mereNeighboursKey() kv.Key             { return table.Tree.Named("N") }
-func MereNeighbourKey(s fusion.Site) kv.Key { return mereNeighboursKey().Site(s) }
-
-func IsMereNeighbour(r kv.Source, s fusion.Site) bool { return kv.Has(r, MereNeighbourKey(s)) }
-
-// Applicants lists the neighbours that name this site as their parent, and that it hasn't adopted.
-func (v *View) Applicants() ([]fusion.Site, error) { return kv.Ask(v.r, applicants) }
-
-func applicants(r kv.Source) (sites []fusion.Site) {
-	kv.Each(r, mereNeighboursKey(), nil, kv.Ascending, func(k kv.Key, x MereNeighbour) bool {
-		if x.Asks && PeerOf(r, k.LastSite()).Enrolled() {
-			sites = append(sites, k.LastSite())
-		}
-		return true
-	})
-	return sites
-}
+// This file makes this site's own statements to the tree: its roll, which names its parent and children, and its
+// links. It also has which neighbours are still owed statements, and what follows when a site gets a new server.
 
 // TreeStatements are this site's own statements. The leader signs them, since the record has no key.
 type TreeStatements struct {
 	Statements []tree.Statement `json:"statements"`
 }
-
-// revocationStep is added to a roll's serial when its revocations change. A site that is restored from an older
-// backup thus can't outbid that roll, and let a stolen site in again.
-const revocationStep = 1 << 32
 
 // DueStatements returns those of this site's statements that have changed, signed.
 func (v *View) DueStatements(key op.Key, links tree.Links) (TreeStatements, error) {
@@ -77,10 +50,9 @@ func (v *View) DueStatements(key op.Key, links tree.Links) (TreeStatements, erro
 	})
 }
 
-// StatedLinks returns what a site has last said of its links.
-func (v *View) StatedLinks(s fusion.Site) (tree.Links, error) {
-	return kv.Ask(v.r, func(r kv.Source) tree.Links { return LinksOf(r, s) })
-}
+// revocationStep is added to a roll's serial when its revocations change. The highest serial wins, so a site that is
+// restored from an older backup can't replace that roll, and let a stolen site in again.
+const revocationStep = 1 << 32
 
 // ownRoll returns the roll that follows from the record, and the one that was last stated.
 func ownRoll(r kv.Source, key op.Key) (roll, old tree.Roll, inTree bool) {
@@ -140,6 +112,33 @@ func ownChildren(r kv.Source, self tree.Identity, old tree.Roll, near []Peer) []
 	return slices.SortedFunc(maps.Values(children), func(a, b tree.Entry) int { return cmp.Compare(a.Site, b.Site) })
 }
 
+// MereNeighbour marks an enrolled site that may not be our child until it is adopted. A child reads all that is
+// shared with the sites below, so its own word isn't enough. See Trust in fusion/relay/tree/DESIGN.md.
+type MereNeighbour struct {
+	Asks bool `cbor:"1,keyasint,omitempty"` // it names us as its parent
+}
+
+func IsMereNeighbour(r kv.Source, s fusion.Site) bool { return kv.Has(r, MereNeighbourKey(s)) }
+
+// Applicants lists the neighbours that name this site as their parent, and that it hasn't adopted.
+func (v *View) Applicants() ([]fusion.Site, error) { return kv.Ask(v.r, applicants) }
+
+func applicants(r kv.Source) (sites []fusion.Site) {
+	kv.Each(r, mereNeighboursKey(), nil, kv.Ascending, func(k kv.Key, x MereNeighbour) bool {
+		if x.Asks && PeerOf(r, k.LastSite()).Enrolled() {
+			sites = append(sites, k.LastSite())
+		}
+		return true
+	})
+	return sites
+}
+
+// StatedLinks returns what a site has last said of its links.
+func (v *View) StatedLinks(s fusion.Site) (tree.Links, error) {
+	return kv.Ask(v.r, func(r kv.Source) tree.Links { return LinksOf(r, s) })
+}
+
+// SameKeys reports whether two lists revoke the same sites and keys, in the same order.
 func SameKeys(a, b []tree.Revocation) bool {
 	return slices.EqualFunc(a, b, func(x, y tree.Revocation) bool { return x.Identity == y.Identity })
 }
@@ -155,8 +154,7 @@ type Reach struct {
 	Dishes []string `json:"dishes,omitempty"`
 }
 
-func ReachKey() kv.Key { return table.Tree.Named("R") } // node → Reach
-
+// ValidDishes checks a list of dishes: the addresses of satellite ports.
 func ValidDishes(list []string) bool {
 	return len(list) <= MaxAddresses && !slices.ContainsFunc(list, func(a string) bool { return !Printable(a, MaxName) })
 }
@@ -189,12 +187,9 @@ func (v *View) Dishes(s fusion.Site) ([]string, error) {
 	})
 }
 
-// A new server may give its predecessor's numbers to other people, and a thief may have confirmed anything. So the
-// confirmations of a replaced server don't count for what is still open.
-
-func NewServersKey() kv.Key { return table.Tree.Named("q") }
-
-// NewServers returns the sites whose servers were replaced, and when we learned of it.
+// NewServers returns the sites whose servers were replaced, and when we learned of it. The old server's
+// confirmations don't count for what is still open: a thief may have made them, and the numbers may now be other
+// people's.
 func (v *View) NewServers() (map[fusion.Site]Millis, error) {
 	return kv.Ask(v.r, func(r kv.Source) map[fusion.Site]Millis {
 		sites := make(map[fusion.Site]Millis)
@@ -206,15 +201,13 @@ func (v *View) NewServers() (map[fusion.Site]Millis, error) {
 	})
 }
 
-func VoidingKey() kv.Key     { return table.Tree.Named("V") } // order → the sites whose confirmations are still to be voided
-func FormerListsKey() kv.Key { return table.Tree.Named("F") } // site, notice → the SiteTally for dropFormerList
-
 // RollVoided is RollEntry.How for a unit whose confirmation no longer counts, since its site has a new server.
 const RollVoided = "voided"
 
 // Voids reports whether a confirmation of some time is too old for an entry.
 func (e RollEntry) Voids(confirmed Millis) bool { return e.How == RollVoided && confirmed < e.At }
 
+// LastCut returns the time of a site's latest revocation in a list, or 0.
 func LastCut(revoked []tree.Revocation, s fusion.Site) (at Millis) {
 	for _, x := range revoked {
 		if x.Site == s {
@@ -236,9 +229,11 @@ type OwedStatements struct {
 	WantsAll bool     `cbor:"3,keyasint,omitempty"` // for treeOp
 }
 
+// TreeRef is the ledger's subject for the op that carries statements.
 const TreeRef = "tree"
 
-// NeighboursAwaitingStatements lists those to which an op can go now. On a thin link it would hold up everything.
+// NeighboursAwaitingStatements lists the neighbours whose statements can be sent now, by a fast link or a carried
+// file. On a thin link they would hold up everything else.
 func NeighboursAwaitingStatements(r kv.Source) (sites []fusion.Site) {
 	owed := kv.Keys(r, OwedStatementsKey(), kv.NoLimit)
 	if len(owed) == 0 {
@@ -259,3 +254,14 @@ func NeighboursAwaitingStatements(r kv.Source) (sites []fusion.Site) {
 	}
 	return sites
 }
+
+func mereNeighboursKey() kv.Key             { return table.Tree.Named("N") }
+func MereNeighbourKey(s fusion.Site) kv.Key { return mereNeighboursKey().Site(s) }
+func ReachKey() kv.Key                      { return table.Tree.Named("R") } // node → Reach
+func NewServersKey() kv.Key                 { return table.Tree.Named("q") }
+
+// VoidingKey is the prefix of order → the sites whose confirmations are still to be voided.
+func VoidingKey() kv.Key { return table.Tree.Named("V") }
+
+// FormerListsKey is the prefix of site, notice → the SiteTally of a replaced server's list that is still to be dropped.
+func FormerListsKey() kv.Key { return table.Tree.Named("F") }

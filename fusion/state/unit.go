@@ -11,42 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// FormerName is the last name of a group or a person that is gone. Records still refer to the number.
-type FormerName struct {
-	Number fusion.Number `json:"number"` // of the group or the person
-	Name   string        `json:"name"`   // its last name
-}
-
-// DeletedMark follows the name of a deleted person: "(deleted)".
-const DeletedMark = "（已删除）"
-
-// deletedName returns the marked name of a deleted person who has left a past, or "".
-func deletedName(r kv.Source, n fusion.Number) string {
-	if name, there := kv.Get[string](r, FormerOwnerKey(n)); there && KindOf(r, n) == "" {
-		return name + DeletedMark
-	}
-	return ""
-}
-
-// DeletedName returns the marked name of a deleted person, or "".
-func (v *View) DeletedName(n fusion.Number) (string, error) {
-	return kv.Ask(v.r, func(r kv.Source) string { return deletedName(r, n) })
-}
-
-// FormerNames lists them all. A number may be in use again.
-func (v *View) FormerNames() ([]FormerName, error) {
-	return kv.Ask(v.r, func(r kv.Source) (list []FormerName) {
-		add := func(prefix kv.Key, mark string) {
-			kv.Each(r, prefix, nil, kv.Ascending, func(k kv.Key, name string) bool {
-				list = append(list, FormerName{k.LastNumber(), name + mark})
-				return true
-			})
-		}
-		add(table.EndedGroup.Key(), "")
-		add(formerOwnersKey(), DeletedMark)
-		return list
-	})
-}
+// This file has the rules for a unit's identity: the names and numbers of deleted people, people who were merged
+// from two entries, the limits on self-named people, and the IDs of people whom nobody dials.
 
 // Check returns the refusal that the record would give for the unit's own fields.
 func (u Unit) Check() error {
@@ -63,11 +29,44 @@ func (u Unit) Check() error {
 	return refuse.Bad("bad_unit_kind", "no kind of unit %q", u.Kind)
 }
 
-// FormerOwnerKey holds the name of a deleted person who has left a past under a number.
-func FormerOwnerKey(n fusion.Number) kv.Key { return formerOwnersKey().Number(n) }
-func formerOwnersKey() kv.Key               { return table.Edit.Named("F") }
+// FormerName is the last name of a group or a person that is gone. Records still refer to the number.
+type FormerName struct {
+	Number fusion.Number `json:"number"` // of the group or the person
+	Name   string        `json:"name"`   // its last name
+}
 
-// Retired reports whether a deleted unit has had a number. Its next owner would inherit messages and confirmations.
+// DeletedMark follows the name of a deleted person: "(deleted)".
+const DeletedMark = "（已删除）"
+
+// deletedName returns the marked name of a deleted person whom records still refer to, or "".
+func deletedName(r kv.Source, n fusion.Number) string {
+	if name, there := kv.Get[string](r, FormerOwnerKey(n)); there && KindOf(r, n) == "" {
+		return name + DeletedMark
+	}
+	return ""
+}
+
+// DeletedName returns the marked name of a deleted person, or "".
+func (v *View) DeletedName(n fusion.Number) (string, error) {
+	return kv.Ask(v.r, func(r kv.Source) string { return deletedName(r, n) })
+}
+
+// FormerNames lists the names of ended groups and deleted people. A number may be in use again.
+func (v *View) FormerNames() ([]FormerName, error) {
+	return kv.Ask(v.r, func(r kv.Source) (list []FormerName) {
+		add := func(prefix kv.Key, mark string) {
+			kv.Each(r, prefix, nil, kv.Ascending, func(k kv.Key, name string) bool {
+				list = append(list, FormerName{k.LastNumber(), name + mark})
+				return true
+			})
+		}
+		add(table.EndedGroup.Key(), "")
+		add(formerOwnersKey(), DeletedMark)
+		return list
+	})
+}
+
+// Retired reports whether a number belonged to a deleted unit. A new owner would inherit messages and confirmations.
 func (v *View) Retired(n fusion.Number) (bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) bool { return kv.Has(r, table.Retired.Of(n)) })
 }
@@ -87,9 +86,6 @@ type PeopleMerge struct {
 	From fusion.Number `json:"from"` // the entry that is given up
 	Into fusion.Number `json:"into"` // the entry that remains
 }
-
-// SamePersonKey holds, under each of a person's numbers, all of them. The present one comes first.
-func SamePersonKey(n fusion.Number) kv.Key { return table.Phone.Named("m").Number(n) }
 
 func SamePerson(r kv.Source, n fusion.Number) []fusion.Number {
 	if all, merged := kv.Get[[]fusion.Number](r, SamePersonKey(n)); merged {
@@ -122,7 +118,8 @@ func UsersOfUnit(r kv.Source, n fusion.Number) (users []User) {
 	return users
 }
 
-// withCurrentNumbers follows a merged deputy or superior. Changing them at the merge would read the whole book.
+// withCurrentNumbers replaces a merged deputy or superior by the present number. Doing that at the merge would mean
+// reading the whole address book.
 func (v *View) withCurrentNumbers(x Contact) Contact {
 	x.Deputy, x.Superior = v.CurrentNumber(x.Deputy), v.CurrentNumber(x.Superior)
 	return x
@@ -151,8 +148,6 @@ type Arrival struct {
 	Groups      []fusion.Number `cbor:"4,keyasint"` // of the invitation
 }
 
-func SelfNamedKey(n fusion.Number) kv.Key { return table.Phone.Named("n").Number(n) }
-
 // ArrivalOf returns zero unless the unit is self-named.
 func (v *View) ArrivalOf(n fusion.Number) (Arrival, error) {
 	a, _, err := kv.Find[Arrival](v.r, SelfNamedKey(n))
@@ -165,8 +160,9 @@ type Vetting struct {
 	Vouch bool          `json:"vouch,omitempty"` // the name is true: the mark and the limits end
 }
 
-// A message makes its sender known to its recipients while it is among the sender's recentMessages, or at most
-// recentSpan older than the newest of them. So no search reads a whole mailbox.
+// A self-named person may answer anybody who has recently written to them. A message is recent if it is among the
+// last recentMessages of its sender's mailbox, or within recentSpan of the newest. So no check reads a whole
+// mailbox.
 const (
 	recentMessages = 100
 	recentSpan     = Millis(72 * 3600_000)
@@ -218,7 +214,7 @@ func MayContact(r kv.Source, from Unit, to fusion.Number) error {
 	return nil
 }
 
-// HighestUndialled returns the last ID that this site has given, or the value before its first.
+// HighestUndialled returns the highest undialled ID that this site has given, or the value before its first.
 func HighestUndialled(r kv.Source) fusion.Number {
 	self, _ := kv.Get[Site](r, table.Site.Key())
 	highest, end := fusion.NewUndialled(self.Number, 0), fusion.NewUndialled(self.Number+1, 0)
@@ -232,9 +228,7 @@ func HighestUndialled(r kv.Source) fusion.Number {
 	return min(max(highest, skippedTo), end-1)
 }
 
-func SkippedIDsKey() kv.Key { return table.Edit.Named("S") }
-
-// NextUndialled returns the first ID behind another that nobody has ever had, or 0 if none is left.
+// NextUndialled returns the first undialled ID after a given one that nobody has ever had, or 0 if none is left.
 func NextUndialled(r kv.Source, after fusion.Number) fusion.Number {
 	if after == 0 {
 		after = HighestUndialled(r)
@@ -253,3 +247,16 @@ func NextUndialled(r kv.Source, after fusion.Number) fusion.Number {
 func (v *View) NextUndialled(after fusion.Number) (fusion.Number, error) {
 	return kv.Ask(v.r, func(r kv.Source) fusion.Number { return NextUndialled(r, after) })
 }
+
+// FormerOwnerKey holds the name of a deleted person whose number records still refer to.
+func FormerOwnerKey(n fusion.Number) kv.Key { return formerOwnersKey().Number(n) }
+
+func formerOwnersKey() kv.Key { return table.Edit.Named("F") }
+
+// SamePersonKey holds, under each of a person's numbers, all of them. The present one comes first.
+func SamePersonKey(n fusion.Number) kv.Key { return table.Phone.Named("m").Number(n) }
+
+func SelfNamedKey(n fusion.Number) kv.Key { return table.Phone.Named("n").Number(n) }
+
+// SkippedIDsKey holds the ID up to which a restored site skips, since it may have given those after its backup.
+func SkippedIDsKey() kv.Key { return table.Edit.Named("S") }

@@ -8,6 +8,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
+// The node that accepts a text judges whether a human must read it, and puts that verdict into the command. Apply
+// only reads the verdict, since the judging changes with each release. See "Texts that need a human" in DESIGN.md.
+
 // TextVerdict is what the accepting node has made of a text. It is empty for texts that release 0.3 has stored, and for
 // those that the record writes itself.
 type TextVerdict string
@@ -28,7 +31,8 @@ func (v TextVerdict) Graver(other TextVerdict) TextVerdict {
 	return v
 }
 
-// VerdictOn returns a command's verdict on the text with an ID. Other sites choose their IDs, so two may be equal.
+// VerdictOn returns a command's verdict on the text with an ID. Other sites choose their IDs, so two texts may have
+// the same one; the graver verdict then counts.
 func VerdictOn(cmd command.Command, id fusion.ID) (v TextVerdict) {
 	for _, x := range cmd.Verdicts {
 		if x.Text == id {

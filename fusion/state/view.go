@@ -11,8 +11,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// Unbounded is a count that is never reached.
-const Unbounded = math.MaxInt
+// This file has View and its queries for the basic objects: groups, units, users, telephones, positions and files.
+// Other queries stand with their types. Where a function and a method share a name, the function takes a kv.Source,
+// so that commands can use it too.
 
 // View answers queries on one consistent state. If an object doesn't exist, the error is a *fusion.Error with
 // fault NotFound. A View is valid as long as its Reader, and as safe for concurrent use.
@@ -38,36 +39,8 @@ const (
 	MaxLimit     = 1000
 )
 
-func clampLimit(n int) int {
-	if n <= 0 {
-		return DefaultLimit
-	}
-	return min(n, MaxLimit)
-}
-
-// try is kv.Ask for a function that has no result.
-func (v *View) try(read func(kv.Source)) error {
-	_, err := kv.Ask(v.r, func(r kv.Source) bool { read(r); return true })
-	return err
-}
-
-// one reads a record that must exist.
-func one[T any](v *View, k kv.Key, reason, what string) (T, error) {
-	x, there, err := kv.Find[T](v.r, k)
-	if err == nil && !there {
-		err = refuse.Missing(reason, "there is no such %s", what)
-	}
-	return asShown(v, x), err
-}
-
-func (v *View) has(k kv.Key) (bool, error) {
-	return kv.Ask(v.r, func(r kv.Source) bool { return kv.Has(r, k) })
-}
-
-// all lists the records under a prefix.
-func all[T any](v *View, prefix kv.Key) ([]T, error) {
-	return kv.Ask(v.r, func(r kv.Source) []T { return allAsShown(v, kv.List[T](r, prefix)) })
-}
+// Unbounded is a count that is never reached.
+const Unbounded = math.MaxInt
 
 // Site returns what describes this site. The error is site_unset before the first SiteSet command.
 func (v *View) Site() (Site, error) { return one[Site](v, table.Site.Key(), "site_unset", "site") }
@@ -290,4 +263,63 @@ func (v *View) Outcome(id fusion.ID) (Result, bool, error) {
 // FileRefs lists at most limit messages and bursts that name a stored file (0: all).
 func (v *View) FileRefs(hash string, limit int) ([]fusion.ID, error) {
 	return kv.Ask(v.r, func(r kv.Source) []fusion.ID { return IDsUnder(r, table.FileRef.Named(hash), limit) })
+}
+
+func clampLimit(n int) int {
+	if n <= 0 {
+		return DefaultLimit
+	}
+	return min(n, MaxLimit)
+}
+
+// try is kv.Ask for a function that has no result.
+func (v *View) try(read func(kv.Source)) error {
+	_, err := kv.Ask(v.r, func(r kv.Source) bool { read(r); return true })
+	return err
+}
+
+// one reads a record that must exist.
+func one[T any](v *View, k kv.Key, reason, what string) (T, error) {
+	x, there, err := kv.Find[T](v.r, k)
+	if err == nil && !there {
+		err = refuse.Missing(reason, "there is no such %s", what)
+	}
+	return asShown(v, x), err
+}
+
+func (v *View) has(k kv.Key) (bool, error) {
+	return kv.Ask(v.r, func(r kv.Source) bool { return kv.Has(r, k) })
+}
+
+// all lists the records under a prefix.
+func all[T any](v *View, prefix kv.Key) ([]T, error) {
+	return kv.Ask(v.r, func(r kv.Source) []T { return allAsShown(v, kv.List[T](r, prefix)) })
+}
+
+// Existing returns the numbers that a table still has.
+func Existing(r kv.Source, t kv.Table, numbers []fusion.Number) []fusion.Number {
+	out := make([]fusion.Number, 0, len(numbers))
+	for _, n := range numbers {
+		if kv.Has(r, t.Of(n)) {
+			out = append(out, n)
+		}
+	}
+	return out
+}
+
+// IDsUnder lists the IDs at the end of at most limit keys.
+func IDsUnder(r kv.Source, prefix kv.Key, limit int) []fusion.ID {
+	ids := []fusion.ID{}
+	for _, k := range kv.Keys(r, prefix, limit) {
+		ids = append(ids, k.LastID())
+	}
+	return ids
+}
+
+// SetIf sets a field if a condition holds, and returns the condition.
+func SetIf[T any](field *T, value T, when bool) bool {
+	if when {
+		*field = value
+	}
+	return when
 }

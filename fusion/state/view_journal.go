@@ -10,15 +10,15 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// u64Octets is the size of a time, a stamp or a sequence number in a key.
-const u64Octets = 8
+// These queries read the site's history, the newest first: messages, alerts, recorded bursts, calls and handovers.
+// Those with a limit return one page, for a client. Code that needs a whole list uses the iterators in view_walk.go.
 
 // MessageFilter selects messages. Zero fields match all.
 type MessageFilter struct {
 	With      fusion.Number // sender or recipient
 	Since     Millis        // HLC time at or after
 	Before    Millis        // HLC time before
-	BeforeHLC uint64        // with BeforeSeq: continues a list behind this message
+	BeforeHLC uint64        // with BeforeSeq: continues a list after this message
 	BeforeSeq uint64
 	Limit     int // 0: DefaultLimit
 	// Flash takes only flash messages. A page without Since seeks them among MaxLimit messages: see MessagePage.
@@ -40,6 +40,7 @@ func (v *View) MessagePage(f MessageFilter) (list []Message, last *Message, _ er
 	return v.messagePage(f, MaxLimit)
 }
 
+// messagePage reads at most maxSearched messages to fill a page.
 func (v *View) messagePage(f MessageFilter, maxSearched int) (out []Message, last *Message, _ error) {
 	prefix := table.MessageTime.Key()
 	if f.With != 0 {
@@ -202,8 +203,8 @@ func (v *View) Call(id fusion.ID) (CallRecord, error) {
 	return one[CallRecord](v, table.Call.OfID(id), "call_unknown", "call")
 }
 
-// Handovers lists the shift changes of a position, the newest first. If before isn't zero, the list continues
-// behind that handover.
+// Handovers lists the shift changes of a position, the newest first. If before isn't zero, the list continues after
+// that handover.
 func (v *View) Handovers(position fusion.Number, before fusion.ID, limit int) ([]Handover, error) {
 	return kv.Ask(v.r, func(r kv.Source) (out []Handover) {
 		pastCursor := before.IsZero()
@@ -268,3 +269,6 @@ func newest[T any](v *View, index kv.Key, s span, load func(fusion.ID) (T, error
 	})
 	return out, err
 }
+
+// u64Octets is the size of a time, a stamp or a sequence number in a key.
+const u64Octets = 8

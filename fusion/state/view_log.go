@@ -12,26 +12,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// StoredEvent is an Event in the form in which it is stored.
-type StoredEvent struct {
-	At   Millis          `cbor:"1,keyasint"`
-	Type string          `cbor:"2,keyasint"`
-	Key  string          `cbor:"3,keyasint"`
-	Data cbor.RawMessage `cbor:"4,keyasint,omitempty"` // absent if the object was deleted
-}
-
-// CheckEventsAfter returns the Conflict that Events would, without reading an event.
-func (v *View) CheckEventsAfter(after uint64) error {
-	switch n, err := v.counters(); {
-	case err != nil:
-		return err
-	case after < n.Trimmed:
-		return fusion.E(fusion.Conflict, "events_trimmed", "events up to %d are forgotten", n.Trimmed)
-	case after > n.Event || n.Provisional.skips(after):
-		return fusion.E(fusion.Conflict, "events_ahead", "this node has no event %d; its last one is %d", after, n.Event)
-	}
-	return nil
-}
+// These queries read the record's two numbered logs: the events, by which clients follow changes, and the audit log.
+// The file ends with the hash by which nodes compare their states.
 
 // Events lists the events after a sequence number, at most limit (0: DefaultLimit). If some of them are
 // already deleted, the error is a Conflict, events_trimmed, and the caller must read the whole state again.
@@ -50,6 +32,27 @@ func (v *View) Events(after uint64, limit int) ([]Event, error) {
 		})
 		return out
 	})
+}
+
+// CheckEventsAfter returns the Conflict that Events would, without reading an event.
+func (v *View) CheckEventsAfter(after uint64) error {
+	switch n, err := v.counters(); {
+	case err != nil:
+		return err
+	case after < n.Trimmed:
+		return fusion.E(fusion.Conflict, "events_trimmed", "events up to %d are forgotten", n.Trimmed)
+	case after > n.Event || n.Provisional.skips(after):
+		return fusion.E(fusion.Conflict, "events_ahead", "this node has no event %d; its last one is %d", after, n.Event)
+	}
+	return nil
+}
+
+// StoredEvent is an Event in the form in which it is stored.
+type StoredEvent struct {
+	At   Millis          `cbor:"1,keyasint"`
+	Type string          `cbor:"2,keyasint"`
+	Key  string          `cbor:"3,keyasint"`
+	Data cbor.RawMessage `cbor:"4,keyasint,omitempty"` // absent if the object was deleted
 }
 
 func (v *View) counters() (Counters, error) {

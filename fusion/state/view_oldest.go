@@ -11,39 +11,6 @@ import (
 // The queries here visit objects from a time on, the oldest first, until visit returns false. visit gets each
 // object's time in its index, and may make other queries.
 
-// eachInBatches is walk for a visitor that needs the keys.
-func eachInBatches[T any](
-	v *View, prefix, from kv.Key, load func(kv.Source, kv.Key, []byte) (T, bool), visit func(kv.Key, T) bool,
-) error {
-	type record struct {
-		key    kv.Key
-		object T
-	}
-	withKey := func(s kv.Source, k kv.Key, data []byte) (record, bool) {
-		x, there := load(s, k, data)
-		return record{slices.Clone(k), x}, there
-	}
-	for x, err := range walk(v, prefix, from, kv.Ascending, withKey) {
-		if err != nil || !visit(x.key, x.object) {
-			return err
-		}
-	}
-	return nil
-}
-
-func decoded[T any](r kv.Source, k kv.Key, data []byte) (x T, ok bool) {
-	ok = kv.Decode(r, k, data, &x)
-	return x, ok
-}
-
-// oldest reads an index whose keys end with a time and an ID.
-func oldest[T any](v *View, index kv.Key, from Millis, keyOf func(fusion.ID) kv.Key, visit func(Millis, T) bool) error {
-	load := func(r kv.Source, k kv.Key, _ []byte) (T, bool) { return kv.Get[T](r, keyOf(k.LastID())) }
-	return eachInBatches(v, index, slices.Clone(index).Time(int64(from)), load, func(k kv.Key, x T) bool {
-		return visit(Millis(k[:len(index)+u64Octets].LastU64()), x)
-	})
-}
-
 // EachMessage goes by the messages' hybrid logical clocks.
 func (v *View) EachMessage(from Millis, visit func(Millis, Message) bool) error {
 	load := func(r kv.Source, _ kv.Key, id []byte) (Message, bool) {
@@ -91,9 +58,42 @@ func (v *View) EachRollCall(from Millis, visit func(Millis, RollCall) bool) erro
 		func(_ kv.Key, x RollCall) bool { return visit(x.Start, x) })
 }
 
-// RollCallsKeptFrom returns the start of the oldest roll-call if older ones had to make room in release 0.3,
-// and otherwise 0.
+// RollCallsKeptFrom returns the start of the oldest roll-call if release 0.3 has deleted older ones for room, and
+// otherwise 0.
 func (v *View) RollCallsKeptFrom() (Millis, error) {
 	p, _, err := kv.Find[IndexProgress](v.r, IndexProgressKey())
 	return p.KeptFrom, err
+}
+
+// oldest reads an index whose keys end with a time and an ID.
+func oldest[T any](v *View, index kv.Key, from Millis, keyOf func(fusion.ID) kv.Key, visit func(Millis, T) bool) error {
+	load := func(r kv.Source, k kv.Key, _ []byte) (T, bool) { return kv.Get[T](r, keyOf(k.LastID())) }
+	return eachInBatches(v, index, slices.Clone(index).Time(int64(from)), load, func(k kv.Key, x T) bool {
+		return visit(Millis(k[:len(index)+u64Octets].LastU64()), x)
+	})
+}
+
+// eachInBatches is walk for a visitor that needs the keys.
+func eachInBatches[T any](
+	v *View, prefix, from kv.Key, load func(kv.Source, kv.Key, []byte) (T, bool), visit func(kv.Key, T) bool,
+) error {
+	type record struct {
+		key    kv.Key
+		object T
+	}
+	withKey := func(s kv.Source, k kv.Key, data []byte) (record, bool) {
+		x, there := load(s, k, data)
+		return record{slices.Clone(k), x}, there
+	}
+	for x, err := range walk(v, prefix, from, kv.Ascending, withKey) {
+		if err != nil || !visit(x.key, x.object) {
+			return err
+		}
+	}
+	return nil
+}
+
+func decoded[T any](r kv.Source, k kv.Key, data []byte) (x T, ok bool) {
+	ok = kv.Decode(r, k, data, &x)
+	return x, ok
 }

@@ -6,8 +6,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// Rules answers the few queries that depend on how commands and ops are m. The rulebook's machine implements
-// it, so a program that only uses this package's types links no rules.
+// Rules answers the few queries that need the code of commands and ops, which is in state/apply. The machine
+// implements it, so a program that only uses this package's types doesn't link that code.
 type Rules interface {
 	DecodeEvent(r kv.Source, k kv.Key, kind string, data []byte) any
 	WorthOf(r kv.Source, object fusion.ID) (w FileWorth, there bool)
@@ -18,9 +18,8 @@ type Rules interface {
 	WithRelayed(r kv.Reader, m Message) (*View, error)
 }
 
-// PleasIn returns the calls for help to this site among letters that a full disk has refused. A batch of
-// letters may use the disk's reserve only as far as its least entitled letter may. Letters with a greater
-// right are left out here, since they are tried again without that letter.
+// PleasIn returns the calls for help to this site among letters that a full disk has refused. It leaves out letters
+// that may use more of the disk's reserve than their batch as a whole, since those are tried again separately.
 func (v *View) PleasIn(refused RelayTaking) ([]Message, error) { return v.rules.PleasIn(v, refused) }
 
 // Claim returns what an op for a site asks of a thin link. Claims aren't stored, so a release may change them.

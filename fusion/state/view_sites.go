@@ -2,6 +2,7 @@ package state
 
 import (
 	"bytes"
+	"cmp"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
@@ -10,6 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
+
+// These queries are about other sites: which are known, which share a group, and how far a message has come to them.
 
 // Peers lists the other sites that were enrolled, by number, including those that were cut out.
 func (v *View) Peers() ([]Peer, error) { return all[Peer](v, table.Peer.Key()) }
@@ -27,8 +30,8 @@ func (v *View) Sharers(group fusion.Number) ([]fusion.Site, error) {
 	return kv.Ask(v.r, func(r kv.Source) []fusion.Site { return SharersOf(r, group) })
 }
 
-// FarSites returns the members of the tree that are neither this site nor its neighbours. Those that it has only met
-// count as far while the way to them leads through others.
+// FarSites returns the members of the tree that are neither this site nor its neighbours. A neighbour that was only
+// met (Peer.OnlyMet) counts as far while the route to it leads through other sites.
 func (v *View) FarSites() (tree.Set, error) {
 	return kv.Ask(v.r, func(r kv.Source) tree.Set {
 		far := FarSites(r)
@@ -42,8 +45,8 @@ func (v *View) FarSites() (tree.Set, error) {
 	})
 }
 
-// KnowsFarLinks reports whether this site is told of other sites' links. A leaf with one neighbour isn't, and its
-// Routes take them all for working.
+// KnowsFarLinks reports whether this site is told of other sites' links. A leaf with one neighbour isn't, so its
+// Routes assume that they all work.
 func (v *View) KnowsFarLinks() (bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) bool {
 		self, _ := kv.Get[Site](r, table.Site.Key())
@@ -74,5 +77,20 @@ func (v *View) MessageBranches(message fusion.ID) ([]MessageBranch, error) {
 			return true
 		})
 		return list
+	})
+}
+
+// SiteName returns the name of another site, also of one that only shares a group with us. It is empty if the name
+// isn't known.
+func (v *View) SiteName(s fusion.Site) (string, error) {
+	return kv.Ask(v.r, func(r kv.Source) string {
+		if p, there := kv.Get[Peer](r, table.Peer.OfSite(s)); there {
+			return p.Name
+		}
+		name, _ := kv.Get[string](r, ReportedNameKey(s))
+		if name = cmp.Or(EntryOf(r, TreeOf(r), s).Name, PeerOf(r, s).Name, name); name != "" {
+			return name
+		}
+		return formerSiteName(r, s)
 	})
 }

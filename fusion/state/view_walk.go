@@ -9,33 +9,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// Logic reads the journal by the iterators here. They visit all that their query selects, the newest first, and
-// ignore a filter's Limit. An error is their last item. The queries that take a limit are only for pages.
-
-// allPages visits page after page. next reads what follows the last item, which is zero at first. Pages begin
-// small, since many consumers stop early.
-func allPages[T any](next func(last T, limit int) ([]T, error)) iter.Seq2[T, error] {
-	const firstPage = 16
-	return func(yield func(T, error) bool) {
-		var last T
-		for limit := firstPage; ; limit = min(2*limit, MaxLimit) {
-			page, err := next(last, limit)
-			if err != nil {
-				var none T
-				yield(none, err)
-				return
-			}
-			for _, last = range page {
-				if !yield(last, nil) {
-					return
-				}
-			}
-			if len(page) < limit {
-				return
-			}
-		}
-	}
-}
+// These iterators read whole lists, where the queries with a limit return only one page for a client. They visit all
+// that their query selects, the newest first, and ignore a filter's Limit. An error is their last item.
 
 // AllMessages visits the messages that a filter selects.
 func (v *View) AllMessages(f MessageFilter) iter.Seq2[Message, error] {
@@ -111,6 +86,42 @@ func (v *View) AllHandovers(position fusion.Number) iter.Seq2[Handover, error] {
 	return allPages(func(last Handover, limit int) ([]Handover, error) { return v.Handovers(position, last.ID, limit) })
 }
 
+// Collect lists all that one of View's iterators visits.
+func Collect[T any](items iter.Seq2[T, error]) (list []T, _ error) {
+	for x, err := range items {
+		if err != nil {
+			return list, err
+		}
+		list = append(list, x)
+	}
+	return list, nil
+}
+
+// allPages visits page after page. next reads what follows the last item, which is zero at first. Pages begin
+// small, since many consumers stop early.
+func allPages[T any](next func(last T, limit int) ([]T, error)) iter.Seq2[T, error] {
+	const firstPage = 16
+	return func(yield func(T, error) bool) {
+		var last T
+		for limit := firstPage; ; limit = min(2*limit, MaxLimit) {
+			page, err := next(last, limit)
+			if err != nil {
+				var none T
+				yield(none, err)
+				return
+			}
+			for _, last = range page {
+				if !yield(last, nil) {
+					return
+				}
+			}
+			if len(page) < limit {
+				return
+			}
+		}
+	}
+}
+
 // walk visits what load makes of each record under a prefix, from a key on. It reads ahead, since no scan may run
 // within another, so its consumer may make other queries. An error is its last item.
 func walk[T any](
@@ -143,15 +154,4 @@ func walk[T any](
 			}
 		}
 	}
-}
-
-// Collect lists all that one of View's iterators visits.
-func Collect[T any](items iter.Seq2[T, error]) (list []T, _ error) {
-	for x, err := range items {
-		if err != nil {
-			return list, err
-		}
-		list = append(list, x)
-	}
-	return list, nil
 }

@@ -7,6 +7,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
+// A signature is too long for a thin link. So a site may pass on another site's message or alert without it, and
+// vouch for the author; the signed original follows later. This file has that copy, and the rule of who may vouch.
+
 // VouchedOp is a circular's message or alert without its author's signature, but with all that is needed to show it.
 // See "The far end speaks for the tree" in fusion/relay/THIN.md.
 type VouchedOp struct {
@@ -17,8 +20,10 @@ type VouchedOp struct {
 	Group *GroupOp `cbor:"5,keyasint,omitempty"` // on the way down: its group, without the sites
 }
 
+// VouchedRef is the ledger's subject for the vouched copy of a circular.
 func VouchedRef(circular fusion.ID) string { return "vouched " + circular.String() }
 
+// IsVouchable reports whether ops of a type may travel as vouched copies.
 func IsVouchable(t op.Type) bool { return t == op.MessageSent || t == op.AlertChanged }
 
 // Parties returns the unit that wrote the op, and its recipients.
@@ -32,7 +37,8 @@ func (x *VouchedOp) Parties() (from fusion.Number, to []fusion.Number) {
 }
 
 // MayVouch reports whether a site's word for an op counts at another site. A site speaks for its subtree, whose keys
-// it certifies anyway. To its subtree it also speaks for the rest of the tree, but only in messages, which show that.
+// it certifies anyway. To its subtree it also speaks for the rest of the tree, but only in messages, since those are
+// shown as vouched for.
 func MayVouch(r kv.Source, by, at fusion.Site, o *op.Op) bool {
 	t := TreeOf(r)
 	if !IsVouchable(o.Type) || !t.Members.Has(by) || o.Origin == at || PeerOf(r, o.Origin).Cut != 0 {
@@ -61,6 +67,7 @@ type ReachedOp struct {
 	Sites   tree.Set  `cbor:"2,keyasint"`
 }
 
+// ErrNoVoucher refuses a copy from a site that may not vouch for its author.
 var ErrNoVoucher = fusion.E(fusion.NotAllowed, "not_its_own", "a site speaks for another one that it may not speak for")
 
 // Open returns the op as a site applies it, if the voucher's word counts there.
@@ -72,6 +79,7 @@ func (x *VouchedOp) Open(r kv.Source, by, self fusion.Site) (*op.Op, error) {
 	return circular.OpFor(self), circular.Check(self)
 }
 
+// IsFor reports whether the receiver is one of the op's destinations.
 func (x *VouchedOp) IsFor(receiver fusion.Site) bool { return x.For.Empty() || x.For.Has(receiver) }
 
 // Mandate is a message that we pass on for a site below.

@@ -2,26 +2,16 @@ package audit
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"encoding/hex"
 	"errors"
 	"fmt"
 	"iter"
 	"strconv"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion/state"
 )
-
-// ErrBroken reports that the chain is damaged or was tampered with.
-var ErrBroken = errors.New("audit: the chain is broken")
-
-// TrimAction is the action of an entry that records which older entries retention has deleted.
-const TrimAction = "audit.trim"
-
-// Head is a checkpoint: number and hash of the last entry at some time.
-type Head struct {
-	Seq  uint64
-	Hash []byte
-}
 
 // Verify checks a whole chain, starting with the oldest entry, and returns its head. The error names the
 // first bad entry and the reason.
@@ -61,6 +51,31 @@ func VerifyTo(entries iter.Seq2[state.Audit, error], checkpoint Head) (Head, err
 	return head, err
 }
 
+// Head is a checkpoint: number and hash of the last entry at some time.
+type Head struct {
+	Seq  uint64
+	Hash []byte
+}
+
+// ParseHead parses a head of the chain as "guantong audit verify" prints it.
+func ParseHead(s string) (head Head, err error) {
+	seq, hash, _ := strings.Cut(s, ":")
+	if head.Seq, err = strconv.ParseUint(seq, 10, 64); err == nil {
+		head.Hash, err = hex.DecodeString(hash)
+	}
+	if err != nil || head.Seq == 0 || len(head.Hash) != sha256.Size {
+		return Head{}, errors.New("a head is NUMBER:HASH, as audit verify prints it")
+	}
+	return head, nil
+}
+
+// ErrBroken reports that the chain is damaged or was tampered with.
+var ErrBroken = errors.New("audit: the chain is broken")
+
+// TrimAction is the action of an entry that records which older entries retention has deleted.
+const TrimAction = "audit.trim"
+
+// verifier follows a chain entry by entry. head is the last entry that it has accepted.
 type verifier struct {
 	begun bool
 	head  Head

@@ -9,6 +9,9 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
+// Commands, their payloads and stored records are all encoded here, as deterministic CBOR: equal values give equal
+// octets on every node. Decoding refuses unknown fields, since a node that ignored one would reach another state.
+
 // Limits of an encoded command. Encode and Decode refuse anything beyond them.
 const (
 	MaxSize    = 1 << 20 // octets, including the envelope

@@ -5,22 +5,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/clock"
 )
 
-// Version is the format version of the envelope.
-const Version = 1
-
-// Type says what a command does. Numbers are never reused.
-type Type uint16
-
-// Flags of a command.
-type Flags uint8
-
-const (
-	// Skippable marks a command that a node may skip if it doesn't know the type.
-	Skippable Flags = 1
-	// HandedIn marks a command that a node has carried out apart from its site, and proposes late.
-	HandedIn Flags = 2
-)
-
 // Command is one change of the record.
 type Command struct {
 	Version uint8     `cbor:"1,keyasint"`
@@ -43,6 +27,22 @@ type Verdict struct {
 	Text    fusion.ID `cbor:"1,keyasint"` // the ID of the command or op that brings the text
 	Verdict string    `cbor:"2,keyasint"`
 }
+
+// Version is the format version of the envelope.
+const Version = 1
+
+// Type says what a command does. Numbers are never reused.
+type Type uint16
+
+// Flags of a command.
+type Flags uint8
+
+const (
+	// Skippable marks a command that a node may skip if it doesn't know the type.
+	Skippable Flags = 1
+	// HandedIn marks a command that a node has carried out apart from its site, and proposes late.
+	HandedIn Flags = 2
+)
 
 // The types by subject, with their payloads.
 const (

@@ -4,5 +4,5 @@
 // request ID, under which it is applied once, and becomes the ID of the object that it makes. The encoding is
 // deterministic CBOR (RFC 8949 §4.2.1).
 //
-// Package state declares the payloads and applies the commands.
+// Package state declares the payloads, and state/apply applies the commands.
 package command

@@ -8,16 +8,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// Our ops to one destination are numbered in a stream; a slot names one number of it. An op's subject names
-// the object that it is about. A destination that is restored from a backup has lost ops that it had
-// acknowledged. We no longer have those ops, so we send the current state of their subjects instead.
-
-// sentEntry remembers the subject of an acknowledged op, in case its destination is restored from a backup
-// and has lost it.
-type sentEntry struct {
-	Ref string `cbor:"1,keyasint"`
-	At  int64  `cbor:"2,keyasint"`
-}
+// This file applies the acknowledgements of our ops. An acknowledged op is deleted; only its subject, the name of
+// the object that it was about, is remembered. If the destination is later restored from a backup and has lost the
+// op, we send the current state of that subject instead.
 
 // applyAck applies a destination's acknowledgement. It ignores numbers that were never assigned. It stops
 // early when the command nears its write limits (Roomy); the remaining numbers stay unacknowledged.
@@ -64,11 +57,6 @@ func (l *Ledger) markArrived(p slot, s *stream) {
 	l.Host.Carry(e.Message, p.Dest, Arrived)
 }
 
-func (p slot) sentKey() kv.Key { return tSent.OfSite(p.Dest).U64(p.Incarnation).U64(p.Seq) }
-
-// resendKey marks a stream with ops to send again that didn't fit into the command's write limits.
-func resendKey(p slot) kv.Key { return tWait.Named(resendPrefix).Site(p.Dest).U64(p.Incarnation) }
-
 // noteSent stores the subject of an acknowledged op.
 func (l *Ledger) noteSent(p slot, e entry) {
 	ref := e.About
@@ -76,6 +64,13 @@ func (l *Ledger) noteSent(p slot, e entry) {
 		ref = "message " + e.Message.String()
 	}
 	l.Save(p.sentKey(), sentEntry{Ref: ref, At: l.At})
+}
+
+// sentEntry remembers the subject of an acknowledged op, in case its destination is restored from a backup
+// and has lost it.
+type sentEntry struct {
+	Ref string `cbor:"1,keyasint"`
+	At  int64  `cbor:"2,keyasint"`
 }
 
 // acceptIncarnation returns false if an acknowledgement is from an outdated incarnation of the destination. A
@@ -190,3 +185,8 @@ func oldSent(r kv.Source, to fusion.Site, until int64, limit int) (old []kv.Key)
 	})
 	return old
 }
+
+func (p slot) sentKey() kv.Key { return tSent.OfSite(p.Dest).U64(p.Incarnation).U64(p.Seq) }
+
+// resendKey marks a stream with ops to send again that didn't fit into the command's write limits.
+func resendKey(p slot) kv.Key { return tWait.Named(resendPrefix).Site(p.Dest).U64(p.Incarnation) }

@@ -4,5 +4,5 @@
 //
 // The state machine uses a Ledger while it applies a command, and implements Host for it. It decides what an
 // op says and what it means; the ledger sees to it that each op arrives once. Package relay
-// reads the account through View. See Other sites in fusion/state/DESIGN.md.
+// reads the account through View. See DESIGN.md.
 package ledger

@@ -7,6 +7,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
+// This file gives up ops that haven't been acknowledged: their lifetime has ended, a later op replaces them, too
+// much waits for their destination, or that site was cut out.
+
 // giveUp stops sending an op. Its number becomes a void: the destination is told not to expect it. If the op
 // carries a message and no later op replaces it, Host.Carry notes why the message won't arrive.
 func (l *Ledger) giveUp(p slot, why op.Reason) {
@@ -90,6 +93,9 @@ func (l *Ledger) evict(dest fusion.Site) {
 	}
 }
 
+// maxEvictions limits the ops that one command gives up to make room for a site.
+const maxEvictions = 2000
+
 // ranksFlashOrAbove reads a key of the eviction index. The rank in it is 0 for the lowest precedence, and
 // grows with urgency. Immediate is the precedence just below flash.
 func ranksFlashOrAbove(rankKey kv.Key) bool {
@@ -136,7 +142,7 @@ func endOf(ends int64, jumps clock.Jumps) int64 {
 	return jumps.End(ends, clock.LongestWait)
 }
 
-// stillRuns tells the keys of tOutExpiry that are due only because the clock has jumped.
+// stillRuns returns a test for the keys of tOutExpiry that seem due only because the clock has jumped.
 func stillRuns(now int64, jumps clock.Jumps) func(kv.Key) bool {
 	return func(k kv.Key) bool { return endOf(endInKey(k), jumps) > now }
 }
@@ -166,6 +172,3 @@ func (l *Ledger) Forget(dest fusion.Site, limit *int) {
 		l.dropTransit(k)
 	}
 }
-
-// maxEvictions limits the ops that one command gives up to make room for a site.
-const maxEvictions = 2000

@@ -8,9 +8,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// A stream is the numbered ops from one of our incarnations to one destination. So two incarnations appear
-// here: ours (Incarnation, in a stream and in an Ack), and the destination's (Ack.ByIncarnation; Stream.Heard
-// is the one that acknowledged last).
+// This file handles a destination that changes its incarnation, as after a restore. Two incarnations appear here:
+// ours, which numbers the stream (Stream.Incarnation, Ack.Incarnation), and the destination's (Ack.ByIncarnation;
+// Stream.Heard is the one that acknowledged last).
 
 // Follow makes the incarnation that wrote an acknowledgement the destination's current one, even if it is an
 // earlier one. Ops that only another incarnation has acknowledged are sent again. Call Take afterwards.

@@ -6,18 +6,20 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// A node without a quorum acknowledges ops that only its own disk has. If it dies and the others return, their site
-// has gone back without a new incarnation.
+// A site has "gone back" if it has lost ops that it acknowledged, without starting a new incarnation. That happens
+// when a node without a quorum acknowledges ops and then dies, and the other nodes return. This file detects the
+// loss and sends the ops again.
 
-// Missed returns the numbers that a destination has acknowledged before, and that an acknowledgement lacks. Either
-// that is an old one, or the destination has gone back.
+// Missed returns the numbers that a destination has acknowledged before, but that this acknowledgement lacks. Either
+// the acknowledgement was delayed, or the destination has gone back.
 func Missed(r kv.Source, a *op.Ack) op.Ranges {
 	s, _ := kv.Get[stream](r, slot{Dest: a.By, Incarnation: a.Incarnation}.streamKey())
 	return a.Lacks(s.Acked)
 }
 
-// RecallMissed sends again what a destination has missed, if the acknowledgement can't be an old one: it names an op
-// that we wrote after those had arrived. It returns when the first of them had, or 0. Call Take afterwards.
+// RecallMissed sends again what a destination has missed, unless the acknowledgement may just be delayed. It can't
+// be if it lists an op that we wrote after the first missed one was acknowledged. RecallMissed returns the time of
+// that earlier acknowledgement, or 0 if it sends nothing. Call Take afterwards.
 func (l *Ledger) RecallMissed(a *op.Ack) (since int64) {
 	missed := Missed(l, a)
 	if len(missed) == 0 {

@@ -6,71 +6,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// Arrivals record what has come from one incarnation of another site.
-type Arrivals struct {
-	Taken   op.Ranges `cbor:"1,keyasint,omitempty"` // numbers that are acknowledged
-	Applied uint64    `cbor:"2,keyasint,omitempty"` // ops that were applied, or wait for an object they refer to
-	Refused uint64    `cbor:"3,keyasint,omitempty"`
-	Voids   uint64    `cbor:"4,keyasint,omitempty"` // numbers whose ops the origin has given up
-}
-
-// cachedInbox holds Arrivals in memory while a command changes them. Close writes them.
-type cachedInbox struct {
-	Arrivals
-	reserved int // octets of the command's limit that writing it will need, approximately
-}
-
-const (
-	// maxAhead is how far a number may be ahead of the first missing one. Beyond that it isn't accepted, and
-	// the origin sends it again later.
-	maxAhead = 1 << 20
-	// rangeOctets is the most that a range needs in the record, for any number that a site reaches.
-	rangeOctets = 11
-)
-
-// highestAcceptable is maxAhead beyond the number up to which everything has arrived.
-func (b *cachedInbox) highestAcceptable() uint64 { return b.Taken.Whole() + maxAhead }
-
-func inboxKey(origin fusion.Site, incarnation uint64) kv.Key {
-	return tInbox.OfSite(origin).U64(incarnation)
-}
-
-// Taken returns the numbers that have come from one incarnation of a site.
-func Taken(r kv.Source, origin fusion.Site, incarnation uint64) op.Ranges {
-	b, _ := kv.Get[Arrivals](r, inboxKey(origin, incarnation))
-	return b.Taken
-}
-
-// Authors lists the incarnations of a site from which ops have come.
-func Authors(r kv.Source, origin fusion.Site) (incarnations []uint64) {
-	for _, k := range kv.Keys(r, tInbox.OfSite(origin), 0) {
-		incarnations = append(incarnations, k.LastU64())
-	}
-	return incarnations
-}
-
-func (l *Ledger) inbox(origin fusion.Site, incarnation uint64) *cachedInbox {
-	k := string(inboxKey(origin, incarnation))
-	if l.inboxes == nil {
-		l.inboxes = make(map[string]*cachedInbox)
-	}
-	if l.inboxes[k] == nil {
-		b := &cachedInbox{}
-		b.Arrivals, _ = kv.Get[Arrivals](l, kv.Key(k))
-		b.reserved = rangeOctets * len(b.Taken)
-		l.Reserve(b.reserved)
-		l.inboxes[k] = b
-	}
-	return l.inboxes[k]
-}
-
-// Close writes what Take has collected.
-func (l *Ledger) Close() {
-	for k, b := range l.inboxes { // in any order: the overlay writes in the order of its keys
-		l.Reserve(-b.reserved)
-		l.Save(kv.Key(k), b.Arrivals)
-	}
-}
+// This file receives letters from other sites. For each incarnation of a site, an inbox holds the numbers of the ops
+// that have arrived. They are what we acknowledge, and they keep an op from being applied twice.
 
 // Take processes a letter for this site. Letters may arrive in any order. Call Close afterwards.
 func (l *Ledger) Take(content op.Content) {
@@ -105,9 +42,9 @@ func (l *Ledger) takeOp(o *op.Op, seq uint64) {
 		return // too many gaps; the op stays unacknowledged, so the origin sends it again
 	}
 	l.Host.Met(o.Origin, o.Incarnation) // the state notes the origin's incarnation
-	refused, stored := l.apply(o, seq, "")
+	refused, stored := l.apply(o, seq, noNote)
 	if !stored {
-		return
+		return // it must wait, but too many ops do; it stays unacknowledged, so the origin sends it again
 	}
 	b.Taken.Insert(seq)
 	if refused {
@@ -115,4 +52,72 @@ func (l *Ledger) takeOp(o *op.Op, seq uint64) {
 	} else {
 		b.Applied++
 	}
+}
+
+// Close writes the inboxes that Take has changed.
+func (l *Ledger) Close() {
+	for k, b := range l.inboxes { // the map's order doesn't matter: the overlay sorts its writes
+		l.Reserve(-b.reserved) // Save counts the real size
+		l.Save(kv.Key(k), b.Arrivals)
+	}
+}
+
+// Arrivals record what has come from one incarnation of another site.
+type Arrivals struct {
+	Taken   op.Ranges `cbor:"1,keyasint,omitempty"` // numbers that are acknowledged
+	Applied uint64    `cbor:"2,keyasint,omitempty"` // ops that were applied, or wait for an object they refer to
+	Refused uint64    `cbor:"3,keyasint,omitempty"`
+	Voids   uint64    `cbor:"4,keyasint,omitempty"` // numbers whose ops the origin has given up
+}
+
+// Taken returns the numbers that have come from one incarnation of a site.
+func Taken(r kv.Source, origin fusion.Site, incarnation uint64) op.Ranges {
+	b, _ := kv.Get[Arrivals](r, inboxKey(origin, incarnation))
+	return b.Taken
+}
+
+// Authors lists the incarnations of a site that have written to us, and so have an inbox.
+func Authors(r kv.Source, origin fusion.Site) (incarnations []uint64) {
+	for _, k := range kv.Keys(r, tInbox.OfSite(origin), 0) {
+		incarnations = append(incarnations, k.LastU64())
+	}
+	return incarnations
+}
+
+// cachedInbox holds Arrivals in memory while a command changes them. Close writes them.
+type cachedInbox struct {
+	Arrivals
+	reserved int // octets that are set aside for writing it, approximately
+}
+
+// inbox returns an inbox, and reads it only once in a command. A command may write only so many octets, so Reserve
+// sets aside those that Close will need for this inbox.
+func (l *Ledger) inbox(origin fusion.Site, incarnation uint64) *cachedInbox {
+	k := string(inboxKey(origin, incarnation))
+	if l.inboxes == nil {
+		l.inboxes = make(map[string]*cachedInbox)
+	}
+	if l.inboxes[k] == nil {
+		b := &cachedInbox{}
+		b.Arrivals, _ = kv.Get[Arrivals](l, kv.Key(k))
+		b.reserved = rangeOctets * len(b.Taken)
+		l.Reserve(b.reserved)
+		l.inboxes[k] = b
+	}
+	return l.inboxes[k]
+}
+
+const (
+	// maxAhead is how far a number may be ahead of the first missing one. Beyond that it isn't accepted, and
+	// the origin sends it again later.
+	maxAhead = 1 << 20
+	// rangeOctets is the most that a range needs in the record, for any number that a site reaches.
+	rangeOctets = 11
+)
+
+// highestAcceptable is maxAhead beyond the number up to which everything has arrived.
+func (b *cachedInbox) highestAcceptable() uint64 { return b.Taken.Whole() + maxAhead }
+
+func inboxKey(origin fusion.Site, incarnation uint64) kv.Key {
+	return tInbox.OfSite(origin).U64(incarnation)
 }

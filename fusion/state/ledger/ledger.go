@@ -7,7 +7,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// Ledger is the account as one command sees and changes it.
+// Ledger is the account with other sites, as one command sees and changes it. A command may write only so much, so
+// long work stops when half of that limit is used (Roomy is false), and a later command continues it.
 type Ledger struct {
 	*kv.Overlay // the command's writes
 	Host        Host
@@ -60,7 +61,18 @@ const (
 	Evicted             // the store was full
 )
 
-// These are the tables of the ledger. An octet is never reused, nor used by package state.
+// Newer reports whether incarnation a of a site is later than b. 0 stands for none, and is the earliest.
+func Newer(a, b uint64) bool {
+	if b == 0 {
+		return a != 0
+	}
+	return a>>incarnationShift > b>>incarnationShift
+}
+
+// An incarnation has a counter above incarnationShift, and random bits below. Only the counter orders it.
+const incarnationShift = 32
+
+// These are the tables of the ledger. A table's octet is never reused, nor used by package state.
 const (
 	tStream     kv.Table = '0' // destination, incarnation → stream
 	tOut        kv.Table = '1' // destination, incarnation, number → entry
@@ -93,17 +105,6 @@ const (
 	u64Size   = 8
 )
 
-// An incarnation has a counter above incarnationShift, and random bits below. Only the counter orders it.
-const incarnationShift = 32
-
 // IntroducedKey is where the state counts the units of third sites that a site has made known to us, for
 // example when it asked us to take their alerts.
 func IntroducedKey(by fusion.Site) kv.Key { return tWait.Named(introducedPrefix).Site(by) }
-
-// Newer reports whether incarnation a of a site is later than b. 0 stands for none, and is the earliest.
-func Newer(a, b uint64) bool {
-	if b == 0 {
-		return a != 0
-	}
-	return a>>incarnationShift > b>>incarnationShift
-}

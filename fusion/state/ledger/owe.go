@@ -9,6 +9,51 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
+// This file queues our own ops for other sites. An op is stored once (storedOp). For each destination it gets the
+// next number of that site's stream, and an entry that stays until the site acknowledges that number.
+
+// Letter is one of our ops before it has its numbers.
+type Letter struct {
+	Op      op.Op
+	About   string    // subject; a later op about the same replaces this one
+	Message fusion.ID // message or burst whose progress goes to Host.Carry, or zero
+	First   bool      // evicted first among its precedence
+	Stays   bool      // never given up: a definition for which other ops may wait, or a call-off
+	Came    int64     // when an op that another clock has dated came here, in ms; 0: our clock has dated it
+
+	Fleeting bool      // never sent again to a restored site, so it leaves no sentEntry
+	FastOnly bool      // a shorter op stands in for it on thin links
+	Circular fusion.ID // the circular that it stands in for, whose arrival goes to Host.Reached
+}
+
+// Send assigns a number for each destination to an op, and keeps it until all have acknowledged it.
+func (l *Ledger) Send(letter Letter, to []fusion.Site) {
+	o := letter.Op
+	o.Origin, o.Incarnation = l.Self, l.Incarnation
+	o.Version = 1
+	if o.HLC == 0 { // an op without a stamp gets the command's
+		o.HLC, o.At = l.HLC, l.At
+	}
+	e := entry{ID: o.ID, Precedence: o.Precedence, Size: len(o.Payload) + opOverhead, Ends: o.EndsHere(letter.Came),
+		HLC: o.HLC, About: letter.About, Message: letter.Message, First: letter.First, Fleeting: letter.Fleeting,
+		FastOnly: letter.FastOnly || o.Type.FastOnly(), Circular: letter.Circular}
+	for _, s := range to {
+		p := slot{Dest: s, Incarnation: o.Incarnation}
+		st, _ := kv.Get[stream](l, p.streamKey())
+		st.Last++
+		p.Seq = st.Last
+		o.Audience = append(o.Audience, op.Sequence{Site: s, Seq: p.Seq})
+		st.Count++
+		st.Size += int64(e.Size)
+		l.Save(p.streamKey(), st)
+		l.addEntry(p, e, letter.Stays)
+	}
+	l.storeOp(o)
+	for _, s := range to {
+		l.evict(s)
+	}
+}
+
 // stream is the sequence of ops from one of our incarnations to one destination.
 type stream struct {
 	Last  uint64    `cbor:"1,keyasint"`           // the last number that was assigned
@@ -45,50 +90,8 @@ type storedOp struct {
 	Left int   `cbor:"2,keyasint"` // destinations that haven't acknowledged it
 }
 
-// Letter is one of our ops before it has its numbers.
-type Letter struct {
-	Op      op.Op
-	About   string    // subject; a later op about the same replaces this one
-	Message fusion.ID // message or burst whose progress goes to Host.Carry, or zero
-	First   bool      // evicted first among its precedence
-	Stays   bool      // never given up: a definition for which other ops may wait, or a call-off
-	Came    int64     // when an op that another clock has dated came here, in ms; 0: our clock has dated it
-
-	Fleeting bool      // never sent again to a restored site, so it leaves no sentEntry
-	FastOnly bool      // a shorter op stands in for it on thin links
-	Circular fusion.ID // the circular that it stands in for, whose arrival goes to Host.Reached
-}
-
 // opOverhead estimates the octets of an op besides its payload.
 const opOverhead = 100
-
-// Send assigns a number for each destination to an op, and keeps it until all have acknowledged it.
-func (l *Ledger) Send(letter Letter, to []fusion.Site) {
-	o := letter.Op
-	o.Origin, o.Incarnation = l.Self, l.Incarnation
-	o.Version = 1
-	if o.HLC == 0 { // an op without a stamp gets the command's
-		o.HLC, o.At = l.HLC, l.At
-	}
-	e := entry{ID: o.ID, Precedence: o.Precedence, Size: len(o.Payload) + opOverhead, Ends: o.EndsHere(letter.Came),
-		HLC: o.HLC, About: letter.About, Message: letter.Message, First: letter.First, Fleeting: letter.Fleeting,
-		FastOnly: letter.FastOnly || o.Type.FastOnly(), Circular: letter.Circular}
-	for _, s := range to {
-		p := slot{Dest: s, Incarnation: o.Incarnation}
-		st, _ := kv.Get[stream](l, p.streamKey())
-		st.Last++
-		p.Seq = st.Last
-		o.Audience = append(o.Audience, op.Sequence{Site: s, Seq: p.Seq})
-		st.Count++
-		st.Size += int64(e.Size)
-		l.Save(p.streamKey(), st)
-		l.addEntry(p, e, letter.Stays)
-	}
-	l.storeOp(o)
-	for _, s := range to {
-		l.evict(s)
-	}
-}
 
 // NextNumber returns the number that the next op for a destination will get.
 func (l *Ledger) NextNumber(dest fusion.Site) uint64 {

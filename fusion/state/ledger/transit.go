@@ -6,64 +6,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// Limits of the number of letters that this site forwards. urgentReserve is extra room for flash and above,
-// voids (numbers that were given up) and acknowledgements, which letters for one absent site could keep out.
-const (
-	maxTransit    = 50_000
-	urgentReserve = maxTransit / 10
-)
-
-// maxTransitPerAuthor limits the octets from one site that this site forwards. A faulty or compromised site
-// thus can't take the room of all others; the rest waits at that site. Letters of flash or above may take the
-// same amount again.
-const maxTransitPerAuthor = 64 << 20
-
-// transit is a letter of another site that this site forwards.
-type transit struct {
-	Data       []byte      `cbor:"1,keyasint"`
-	From       fusion.Site `cbor:"2,keyasint"`
-	Precedence uint8       `cbor:"3,keyasint"`
-	Ends       int64       `cbor:"4,keyasint,omitempty"`
-	HLC        uint64      `cbor:"5,keyasint,omitempty"` // an op's stamp, or another letter's progress
-	Hops       uint8       `cbor:"6,keyasint,omitempty"`
-}
-
-func (t transit) flashOrAbove() bool { return t.Precedence <= uint8(fusion.Flash) }
-
-// fastOnly reads the letter. A stored flag would make the records of nodes differ during an upgrade.
-func (t transit) fastOnly() bool {
-	if t.Precedence != uint8(fusion.Routine) {
-		return false
-	}
-	_, content, _ := op.Read(t.Data) // it was read before it was stored
-	o, isOp := content.(*op.Op)
-	return isOp && o.Type.FastOnly()
-}
-
-// TransitKey identifies a forwarded letter.
-type TransitKey struct {
-	Dest        fusion.Site `json:"dest"`
-	Kind        uint8       `json:"kind"`
-	Author      fusion.Site `json:"author"`
-	Incarnation uint64      `json:"incarnation"`
-	Seq         uint64      `json:"seq"` // an op's number, or the progress of other letters (see TransitOf)
-}
-
-// Offsets in the key of a forwarded letter.
-const (
-	transitKindOffset     = tableSize + siteSize
-	transitAuthorEnd      = transitKindOffset + 1 + siteSize
-	transitIncarnationEnd = transitAuthorEnd + u64Size
-)
-
-// key leaves out Seq for a void or an acknowledgement, so that a later one overwrites the earlier one.
-func (k TransitKey) key() kv.Key {
-	out := append(tTransit.OfSite(k.Dest), k.Kind).Site(k.Author).U64(k.Incarnation)
-	if op.Kind(k.Kind) == op.OpLetter {
-		return out.U64(k.Seq)
-	}
-	return out
-}
+// This file stores the letters that other sites send through this one, until the next site has them. They are stored
+// as their authors signed them. Every op is kept, but of voids and acknowledgements only an author's latest.
 
 // PassOn stores a letter for a site that is reached through ours. from is the neighbour that brought it, hops
 // the number of sites that it has passed. came is as in Letter.
@@ -114,6 +58,66 @@ func (l *Ledger) Forwarded(keys []TransitKey) {
 	}
 }
 
+// transit is a letter of another site that this site forwards.
+type transit struct {
+	Data       []byte      `cbor:"1,keyasint"`
+	From       fusion.Site `cbor:"2,keyasint"`
+	Precedence uint8       `cbor:"3,keyasint"`
+	Ends       int64       `cbor:"4,keyasint,omitempty"`
+	HLC        uint64      `cbor:"5,keyasint,omitempty"` // an op's stamp, or another letter's progress
+	Hops       uint8       `cbor:"6,keyasint,omitempty"`
+}
+
+// Limits of the number of letters that this site forwards. urgentReserve is extra room for flash and above, voids
+// and acknowledgements. Otherwise the letters for one absent site could keep those out.
+const (
+	maxTransit    = 50_000
+	urgentReserve = maxTransit / 10
+)
+
+// maxTransitPerAuthor limits the octets from one site that this site forwards. A faulty or compromised site
+// thus can't take the room of all others; the rest waits at that site. Letters of flash or above may take the
+// same amount again.
+const maxTransitPerAuthor = 64 << 20
+
+func (t transit) flashOrAbove() bool { return t.Precedence <= uint8(fusion.Flash) }
+
+// fastOnly reports whether the letter must wait for a fast link. It decodes the letter, since a stored flag would
+// make the records of old and new nodes differ during an upgrade.
+func (t transit) fastOnly() bool {
+	if t.Precedence != uint8(fusion.Routine) {
+		return false
+	}
+	_, content, _ := op.Read(t.Data) // it was read before it was stored
+	o, isOp := content.(*op.Op)
+	return isOp && o.Type.FastOnly()
+}
+
+// TransitKey identifies a forwarded letter.
+type TransitKey struct {
+	Dest        fusion.Site `json:"dest"`
+	Kind        uint8       `json:"kind"`
+	Author      fusion.Site `json:"author"`
+	Incarnation uint64      `json:"incarnation"`
+	Seq         uint64      `json:"seq"` // an op's number, or the progress of other letters (see TransitOf)
+}
+
+// Offsets in the key of a forwarded letter.
+const (
+	transitKindOffset     = tableSize + siteSize
+	transitAuthorEnd      = transitKindOffset + 1 + siteSize
+	transitIncarnationEnd = transitAuthorEnd + u64Size
+)
+
+// key leaves out Seq for a void or an acknowledgement, so that a later one overwrites the earlier one.
+func (k TransitKey) key() kv.Key {
+	out := append(tTransit.OfSite(k.Dest), k.Kind).Site(k.Author).U64(k.Incarnation)
+	if op.Kind(k.Kind) == op.OpLetter {
+		return out.U64(k.Seq)
+	}
+	return out
+}
+
 // dropAcknowledged deletes forwarded letters that the destination acknowledges in a letter on its way back
 // through this site. On a thin bearer nothing else confirms them, so they would be sent again.
 func (l *Ledger) dropAcknowledged(a *op.Ack) {
@@ -148,7 +152,7 @@ func TransitOf(dest fusion.Site, content op.Content) (TransitKey, transit) {
 
 // ackProgress orders acknowledgements by their author's incarnation, then by how many numbers they list.
 func ackProgress(a *op.Ack) uint64 {
-	const countBits = 40
+	const countBits = 40 // the count is in the lower bits, and the incarnation's counter above them
 	incarnation := a.ByIncarnation >> incarnationShift
 	count := min(a.Numbers.Count(), 1<<countBits-1)
 	return incarnation<<countBits | count

@@ -60,24 +60,6 @@ type Transit struct {
 	FastOnly   bool // see op.Type.FastOnly
 }
 
-func streamsOf(r kv.Source, dest fusion.Site) (out []Stream) {
-	kv.Each(r, tStream.OfSite(dest), nil, false, func(k kv.Key, s stream) bool {
-		out = append(out, Stream{Dest: dest, Incarnation: k.LastU64(), Last: s.Last, Acked: s.Acked,
-			Voids: s.Voids.Minus(s.Acked), FastVoids: s.FastVoids, Count: s.Count, Size: s.Size, Heard: s.Heard})
-		return true
-	})
-	return out
-}
-
-// getExisting reads a record that must exist.
-func getExisting[T any](v View, k kv.Key, what string) (T, error) {
-	x, found, err := kv.Find[T](v.reader, k)
-	if err == nil && !found {
-		err = fusion.E(fusion.NotFound, what+"_unknown", "there is no such %s", what)
-	}
-	return x, err
-}
-
 // Streams lists what we owe a destination, one entry for each of our incarnations.
 func (v View) Streams(dest fusion.Site) ([]Stream, error) {
 	return kv.Ask(v.reader, func(r kv.Source) []Stream { return streamsOf(r, dest) })
@@ -213,3 +195,21 @@ func Due(r kv.Source, now, until int64, jumps clock.Jumps, sites, cut []fusion.S
 
 // Holds reports whether one of our ops still waits for any destination.
 func Holds(r kv.Source, id fusion.ID) bool { return kv.Has(r, tOp.OfID(id)) }
+
+func streamsOf(r kv.Source, dest fusion.Site) (out []Stream) {
+	kv.Each(r, tStream.OfSite(dest), nil, false, func(k kv.Key, s stream) bool {
+		out = append(out, Stream{Dest: dest, Incarnation: k.LastU64(), Last: s.Last, Acked: s.Acked,
+			Voids: s.Voids.Minus(s.Acked), FastVoids: s.FastVoids, Count: s.Count, Size: s.Size, Heard: s.Heard})
+		return true
+	})
+	return out
+}
+
+// getExisting reads a record that must exist.
+func getExisting[T any](v View, k kv.Key, what string) (T, error) {
+	x, found, err := kv.Find[T](v.reader, k)
+	if err == nil && !found {
+		err = fusion.E(fusion.NotFound, what+"_unknown", "there is no such %s", what)
+	}
+	return x, err
+}

@@ -8,20 +8,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// maxWaiting limits the ops of one site that wait for objects they refer to.
-const maxWaiting = 10_000
-
-// waitingOp is an op that waits for an object it refers to.
-type waitingOp struct {
-	Op   op.Op  `cbor:"1,keyasint"`
-	Note string `cbor:"2,keyasint,omitempty"` // see Outcome
-}
-
-// These are the keys of waiting ops by object, of their number by site, and of objects that have arrived but
-// whose waiting ops aren't all applied.
-func waitKey(ref string) kv.Key         { return tWait.Named(waitingPrefix).Text(ref).Text("\x00") }
-func waitCountKey(s fusion.Site) kv.Key { return tWait.Named(waitCountPrefix).Site(s) }
-func unblockedKey(ref string) kv.Key    { return tWait.Named(unblockedPrefix).Text(ref) }
+// An op may arrive before an object that it refers to, such as a message before its group. It is then stored under
+// that object's name (ref), and applied when the object arrives.
 
 // apply applies an op, and then those that waited for the objects it creates. stored is false if the op must
 // wait itself and too many wait already.
@@ -36,9 +24,12 @@ func (l *Ledger) apply(o *op.Op, seq uint64, note string) (refused, stored bool)
 	return out.Refused, true
 }
 
+// noNote is the note of an op that hasn't waited yet: see Outcome.Note.
+const noNote = ""
+
 // Deliver applies the op of a circular, which may have come before. It reports whether the op is in the record now.
 func (l *Ledger) Deliver(o *op.Op) bool {
-	_, stored := l.apply(o, o.SequenceAt(l.Self), "")
+	_, stored := l.apply(o, o.SequenceAt(l.Self), noNote)
 	return stored
 }
 
@@ -57,7 +48,7 @@ func (l *Ledger) UnblockLater(prefix string, arrived func(rest string) bool) {
 // wait stores an op until the object that it refers to arrives. It returns false if too many ops wait.
 func (l *Ledger) wait(o *op.Op, ref, note string) bool {
 	if w, there := kv.Get[waitingOp](l, waitKey(ref).ID(o.ID)); there && o.SequenceAt(l.Self)&op.CircularBit != 0 {
-		return w.Op.Origin == o.Origin
+		return w.Op.Origin == o.Origin // a circular may come twice, but waits only once
 	}
 	n, _ := kv.Get[int](l, waitCountKey(o.Origin))
 	if n >= maxWaiting {
@@ -108,3 +99,18 @@ func (l *Ledger) GoOn() {
 		l.sendAgain(slot{Dest: k[:len(k)-u64Size].LastSite(), Incarnation: k.LastU64()})
 	}
 }
+
+// maxWaiting limits the ops of one site that wait for objects they refer to.
+const maxWaiting = 10_000
+
+// waitingOp is an op that waits for an object it refers to.
+type waitingOp struct {
+	Op   op.Op  `cbor:"1,keyasint"`
+	Note string `cbor:"2,keyasint,omitempty"` // see Outcome
+}
+
+// These are the keys of waiting ops by object, of their number by site, and of objects that have arrived but
+// whose waiting ops aren't all applied.
+func waitKey(ref string) kv.Key         { return tWait.Named(waitingPrefix).Text(ref).Text("\x00") }
+func waitCountKey(s fusion.Site) kv.Key { return tWait.Named(waitCountPrefix).Site(s) }
+func unblockedKey(ref string) kv.Key    { return tWait.Named(unblockedPrefix).Text(ref) }

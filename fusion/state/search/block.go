@@ -7,8 +7,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// block is the index of consecutive messages while it is built. Its keys are grams: pairs of adjacent
-// characters.
+// block is the index of consecutive messages while it is built in memory. For each gram (a pair of adjacent
+// characters) it has a posting: the list of the messages that contain the gram.
 type block struct {
 	first    uint64   // sequence number of its first message
 	end      blockEnd // its last message (Last), and the number of its messages (Left)
@@ -22,6 +22,7 @@ type posting struct {
 	last   uint64
 }
 
+// buildBlock indexes the messages from first up to to, or fewer if the block gets full.
 func (x *Index) buildBlock(first, to uint64) *block {
 	b := &block{first: first, postings: make(map[gram]*posting)}
 	for seq := first; seq <= to; seq++ {
@@ -54,6 +55,7 @@ func (b *block) add(seq uint64, text string) bool {
 	return true
 }
 
+// hasRoom reports whether the block stays within blockGrams. Grams that it has already take no room.
 func (b *block) hasRoom(grams []gram) bool {
 	excess := len(b.postings) + len(grams) - blockGrams
 	for i := 0; i < len(grams) && excess > 0; i++ {

@@ -11,11 +11,6 @@ import (
 // newest first: the tail, which isn't indexed yet; blocks of many messages; and the oldest messages, which
 // were indexed one by one.
 
-const (
-	maxExamined = 20_000 // messages that one search reads
-	sampleSize  = 64     // index entries that are read per gram (pair of characters) to find the rarest
-)
-
 // Query says where to search.
 type Query struct {
 	Text       string // as Fold returns it
@@ -49,6 +44,12 @@ func Find(r kv.Source, q Query, visit func(seq uint64) bool) (next uint64) {
 	return f.next
 }
 
+const (
+	maxExamined = 20_000 // messages that one search reads
+	sampleSize  = 64     // index entries that are read per gram (pair of characters) to find the rarest
+)
+
+// finder is the state of one search.
 type finder struct {
 	kv.Source
 	Query

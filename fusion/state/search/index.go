@@ -8,16 +8,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// The index maps grams, pairs of adjacent characters, to messages. It is written in blocks of many messages.
-const (
-	blockMessages  = 256
-	blockOctets    = 64 << 10 // of text in a block
-	blockGrams     = 4000     // in a block; its first message may have more
-	maxPriorWrites = 1000     // a command that has written more records doesn't write a block
-	longText       = 8 << 10  // octets; see Index.Fits
-	maxPostponed   = 100_000  // messages that a storm leaves unindexed
-	gramSize       = 8        // octets of a stored gram
-)
+// This file keeps the index up to date. The index maps grams, pairs of adjacent characters, to messages. To save
+// writes, new messages first gather unindexed in the tail, and are then indexed together as one block.
 
 // Index is the index as one command sees and changes it.
 type Index struct {
@@ -28,6 +20,17 @@ type Index struct {
 	Storm       bool    // messages come so fast that blocks should wait
 	Text        func(seq uint64) (text string, ok bool)
 }
+
+// Limits of blocks.
+const (
+	blockMessages  = 256
+	blockOctets    = 64 << 10 // of text in a block
+	blockGrams     = 4000     // in a block; its first message may have more
+	maxPriorWrites = 1000     // a command that has written more records doesn't write a block
+	longText       = 8 << 10  // octets; see Index.Fits
+	maxPostponed   = 100_000  // messages that may stay unindexed while Index.Storm is set
+	gramSize       = 8        // octets of a stored gram
+)
 
 // blockEnd holds the last message of a block, and how many of its messages still exist.
 type blockEnd struct {

@@ -8,15 +8,17 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// MemberNumbers lists a group's members by number. Unlike Members it includes those of other sites whose units
-// aren't known here.
+// These queries list a group's members. Unlike View.Members they give the units, and not their rights in the group.
+
+// MemberNumbers lists the numbers of a group's members, in order. Unlike Members it includes members at other sites
+// whose units aren't known here yet.
 func (v *View) MemberNumbers(group fusion.Number) ([]fusion.Number, error) {
 	return kv.Ask(v.r, func(r kv.Source) (out []fusion.Number) {
 		for _, k := range kv.Keys(r, table.Member.Of(group), kv.NoLimit) {
 			out = append(out, k.LastNumber())
 		}
-		// A shared group also keeps the additions of each unit. A unit with any is a member, even if unknown
-		// here.
+		// A group that is shared with other sites also has a MemberSet for each unit. Its Adds record each
+		// time that somebody added the unit, until a removal cancels them. One is enough to make it a member.
 		kv.Each(r, MemberSetsKey(group), nil, kv.Ascending, func(k kv.Key, set MemberSet) bool {
 			if unit := k.LastNumber(); len(set.Adds) > 0 && SharedBy(r, group, unit.Site()) {
 				out = append(out, unit)
@@ -28,8 +30,9 @@ func (v *View) MemberNumbers(group fusion.Number) ([]fusion.Number, error) {
 	})
 }
 
-// ReachableUnits lists a group's members behind a number, or for group 0 all units that aren't only in the address
-// book. A limit of 0 is none.
+// ReachableUnits lists one page of a group's members, or of all units if group is 0. It leaves out people who are
+// only in the address book. The page has the numbers above after, at most limit of them (0: all); more says that
+// others follow.
 func (v *View) ReachableUnits(group, after fusion.Number, limit int) (units []Unit, more bool, err error) {
 	prefix, from := table.Unit.Key(), table.Unit.Of(after+1)
 	if group != 0 {
