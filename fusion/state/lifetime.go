@@ -46,13 +46,13 @@ func (a Alert) HereSince() Millis { return max(a.Raised, a.Came) }
 // clock after the start moves the end. Views return the moved end, and Apply compares the stored one with Moment.AsOf.
 
 // givenForATime is a stored object whose times move with the clock.
-type givenForATime[T any] interface{ after(clock.Jumps) T }
+type givenForATime[T any] interface{ AfterJumps(clock.Jumps) T }
 
 // asShown returns a stored object with its times as this node's clock shows them now.
 func asShown[T any](v *View, x T) T {
 	if len(v.Jumps) > 0 {
 		if given, ok := any(x).(givenForATime[T]); ok {
-			return given.after(v.Jumps)
+			return given.AfterJumps(v.Jumps)
 		}
 	}
 	return x
@@ -84,50 +84,50 @@ func JumpsFor(cmd command.Command, all clock.Jumps) clock.Jumps {
 	return all.Recent(cmd.At)
 }
 
-func (k ProgramKey) after(js clock.Jumps) ProgramKey {
+func (k ProgramKey) AfterJumps(js clock.Jumps) ProgramKey {
 	k.Expires = moved(js, k.At, k.Expires)
 	return k
 }
 
-func (l SituationLink) after(js clock.Jumps) SituationLink {
+func (l SituationLink) AfterJumps(js clock.Jumps) SituationLink {
 	l.Expires = moved(js, l.At, l.Expires)
 	return l
 }
 
-func (i PhoneInvitation) after(js clock.Jumps) PhoneInvitation {
+func (i PhoneInvitation) AfterJumps(js clock.Jumps) PhoneInvitation {
 	i.Ends = moved(js, i.At, i.Ends)
 	return i
 }
 
-func (p EnrolledPhone) after(js clock.Jumps) EnrolledPhone {
+func (p EnrolledPhone) AfterJumps(js clock.Jumps) EnrolledPhone {
 	p.Ends = moved(js, p.At, p.Ends)
 	return p
 }
 
-// After returns the disclosure with its end moved by the clock's jumps.
-func (d Disclosure) After(js clock.Jumps) Disclosure {
+// AfterJumps returns the disclosure with its end moved by the clock's jumps.
+func (d Disclosure) AfterJumps(js clock.Jumps) Disclosure {
 	if d.Ended == 0 {
 		d.Until = moved(js, d.At, d.Until)
 	}
 	return d
 }
 
-func (x Exercise) after(js clock.Jumps) Exercise {
+func (x Exercise) AfterJumps(js clock.Jumps) Exercise {
 	if x.Ended == 0 {
 		x.Until = moved(js, x.Began, x.Until)
 	}
 	return x
 }
 
-func (i Inject) after(js clock.Jumps) Inject {
+func (i Inject) AfterJumps(js clock.Jumps) Inject {
 	if i.At == 0 {
 		i.Due = moved(js, i.Due-Millis(i.After)*1000, i.Due)
 	}
 	return i
 }
 
-// after moves the starts of a lock, an approval and a password's life, since their lengths aren't stored.
-func (l Login) after(js clock.Jumps) Login {
+// AfterJumps moves the starts of a lock, an approval and a password's life, since their lengths aren't stored.
+func (l Login) AfterJumps(js clock.Jumps) Login {
 	for _, t := range []*Millis{&l.RefusedAt, &l.LockedAt, &l.PasswordAt, &l.ApprovedAt} {
 		*t = moved(js, *t, *t)
 	}

@@ -92,14 +92,7 @@ func (v *View) TicksByCallLists(order RollCall) (map[fusion.Number]RollEntry, er
 			if err != nil {
 				return confirmed, err
 			}
-			if r.Confirmed.At == 0 {
-				continue
-			}
-			how, err := kv.Ask(v.r, func(s kv.Source) string { return TickByCallList(r.Confirmed) })
-			if err != nil {
-				return confirmed, err
-			}
-			if how != "" {
+			if how := TickByCallList(r.Confirmed); how != "" {
 				confirmed[e.Unit] = RollEntry{State: RollAnswered, At: r.Confirmed.At, How: how}
 			}
 		}

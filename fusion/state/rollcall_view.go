@@ -146,7 +146,9 @@ func (v *View) rollCallsAt(
 // KeepingLists returns a view that decodes each list only once, for a query that asks about many people. One
 // goroutine may use it, and must not change the lists.
 func (v *View) KeepingLists() *View {
-	return &View{View: v.View, r: v.r, lists: make(map[string]RollCall)}
+	keeping := *v
+	keeping.lists = make(map[string]RollCall)
+	return &keeping
 }
 
 // listAt reads a list, from the cache of KeepingLists if there is one.

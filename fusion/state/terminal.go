@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -155,7 +156,7 @@ func (v *View) Outlook() (tree.Outlook, error) {
 			o.Above = append(o.Above, tree.Host{Identity: e.Identity, Name: e.Name, Box: e.Box, Addresses: addresses})
 		}
 		revoked := RevocationsAt(r, RevocationsKey())
-		slices.SortFunc(revoked, func(a, b tree.Revocation) int { return int(b.At - a.At) })
+		slices.SortFunc(revoked, func(a, b tree.Revocation) int { return cmp.Compare(b.At, a.At) })
 		for _, x := range revoked[:min(len(revoked), maxToldRevocations)] {
 			o.Revoked = append(o.Revoked, x.Identity)
 		}

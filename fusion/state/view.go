@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
@@ -114,17 +115,7 @@ func (v *View) User(name string) (User, error) {
 
 // UsersOf lists the users who log in as a unit.
 func (v *View) UsersOf(unit fusion.Number) ([]User, error) {
-	return kv.Ask(v.r, func(r kv.Source) []User { return UsersOf(r, unit) })
-}
-
-func UsersOf(r kv.Source, unit fusion.Number) []User {
-	prefix := table.UserOfUnit.Of(unit)
-	out := []User{}
-	for _, k := range kv.Keys(r, prefix, kv.NoLimit) {
-		u, _ := kv.Get[User](r, table.User.Named(string(k[len(prefix):])))
-		out = append(out, u)
-	}
-	return out
+	return kv.Ask(v.r, func(r kv.Source) []User { return append([]User{}, UsersOfUnit(r, unit)...) })
 }
 
 // UserSecret returns a user's credentials.
@@ -165,7 +156,7 @@ func (v *View) Position(n fusion.Number) (Position, error) {
 // Patches lists the current patches, the oldest first.
 func (v *View) Patches() ([]Patch, error) {
 	ps, err := all[Patch](v, table.Patch.Key())
-	slices.SortStableFunc(ps, func(a, b Patch) int { return int(a.At - b.At) })
+	slices.SortStableFunc(ps, func(a, b Patch) int { return cmp.Compare(a.At, b.At) })
 	return ps, err
 }
 

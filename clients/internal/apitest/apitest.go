@@ -39,7 +39,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/fusion/video"
 	"github.com/guantong-net/guantong/fusion/voice"
-	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
 
 // Password is the password of every user that House makes.
@@ -61,7 +60,11 @@ type Record struct {
 
 // NewRecord makes an empty record.
 func NewRecord() *Record {
-	return &Record{mem: memstate.Memory(), machine: rulebook.Current, changed: make(chan struct{})}
+	r := &Record{mem: kv.NewMemory(), machine: rulebook.Current, changed: make(chan struct{})}
+	newest := state.VersionChange{Version: state.ClusterVersion}
+	raise, _ := command.New(command.VersionRaise, fusion.ID{}.Derive("version"), 1, 1, "system", newest)
+	_, _, _ = r.machine.Apply(r.mem, raise, 0) // memory doesn't fail
+	return r
 }
 
 // Answers sets what happens to commands from now on. If refuse isn't nil, Propose fails with it. If holds is

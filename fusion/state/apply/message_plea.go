@@ -74,5 +74,5 @@ func (c *Change) isByDispatcher(m state.Message) bool {
 }
 
 func (c *Change) isDispatchersUnit(n fusion.Number) bool {
-	return slices.ContainsFunc(state.UsersOf(c, n), state.User.Dispatches)
+	return slices.ContainsFunc(state.UsersOfUnit(c, n), state.User.Dispatches)
 }

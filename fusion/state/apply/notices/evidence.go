@@ -101,7 +101,7 @@ func sendRecipients(c *apply.Change, n state.Notice, u state.Uplink, last uint64
 		x := evidenceOp{Notice: n.ID}
 		for _, r := range changed {
 			state.SetIf(&r.Answers, state.Answers{}, !readsAnswers)
-			if levelOfRecipient(c, r) == level {
+			if levelOfRecipient(r) == level {
 				x.Recipients = append(x.Recipients, forSitesAbove(r))
 			}
 		}
@@ -119,11 +119,11 @@ func sendRecipients(c *apply.Change, n state.Notice, u state.Uplink, last uint64
 
 // levelOfRecipient returns the precedence of a recipient's row. People who need help get an op of their own, since
 // only their rows cross a thin link.
-func levelOfRecipient(c *apply.Change, r state.Recipient) fusion.Precedence {
+func levelOfRecipient(r state.Recipient) fusion.Precedence {
 	switch {
 	case r.Answers.Help.Yes():
 		return fusion.Flash
-	case r.Answers.Help.Yes() || r.Late():
+	case r.Late():
 		return fusion.Immediate
 	}
 	return fusion.Routine

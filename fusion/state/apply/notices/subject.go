@@ -74,22 +74,24 @@ func Subject() apply.Subject {
 		},
 		Holder:    apply.Holds[state.Notice]{Key: state.NoticeKey, Files: noticeFiles},
 		Retention: apply.RetainBy(apply.MessageAge, retainNotices, noticesBefore),
-		Hooks: func(on *apply.Hooks) {
-			on.AlertEnded.Do(endNeedForHelp)
-			on.OrderCalledOff.Do(telephoneCallOff)
-			on.CallOffGoesOn.Do(stopCallLists)
-			on.ExerciseEnded.Do(stopNoticesOf)
-			on.ExerciseCleanUp = append(on.ExerciseCleanUp, cancelWarningsOf)
-			on.MobilesChanged.Do(renumber)
-			on.UnitsMerged.Do(mergeRecipients)
-			on.SiteEnrolled.Do(warnEnrolled)
-			on.SitesBelowChanged.Do(warnNewcomers)
-			on.WayUpChanged.Do(askAfterAllWarnings)
-			on.ReturnEvidence = returnEvidence
-			on.Voiding.Do(dropFormerLists)
-			on.Asking.Do(continueAsking)
-		},
+		Hooks:     hooks,
 	}
+}
+
+func hooks(on *apply.Hooks) {
+	on.AlertEnded.Do(endNeedForHelp)
+	on.OrderCalledOff.Do(telephoneCallOff)
+	on.CallOffGoesOn.Do(stopCallLists)
+	on.ExerciseEnded.Do(stopNoticesOf)
+	on.ExerciseCleanUp = append(on.ExerciseCleanUp, cancelWarningsOf)
+	on.MobilesChanged.Do(renumber)
+	on.UnitsMerged.Do(mergeRecipients)
+	on.SiteEnrolled.Do(warnEnrolled)
+	on.SitesBelowChanged.Do(warnNewcomers)
+	on.WayUpChanged.Do(askAfterAllWarnings)
+	on.ReturnEvidence = returnEvidence
+	on.Voiding.Do(dropFormerLists)
+	on.Asking.Do(continueAsking)
 }
 
 // ArrivalSubject declares the received warnings that aren't distributed.

@@ -174,7 +174,7 @@ func openDisclosure(c *apply.Change, id fusion.ID) (state.Disclosure, error) {
 }
 
 func endDisclosure(c *apply.Change, d state.Disclosure, by, what string) {
-	if d = d.After(c.Cmd.Jumps); c.At() >= d.Until { // it ended by itself first, though the record hasn't noted that yet
+	if d = d.AfterJumps(c.Cmd.Jumps); c.At() >= d.Until { // it ended by itself first, though the record hasn't noted that yet
 		by, what = "", disclosureExpired
 	}
 	d.Ended, d.EndedBy = min(c.At(), d.Until), by

@@ -23,7 +23,7 @@ func instructSender(c *apply.Change, r state.Report) fusion.ID {
 	if to == 0 && state.IsUpgraded(c) && !apply.MayRun04(c, r.Site) {
 		to = fusion.NewNumber(r.Site, 0)
 	}
-	if to == 0 || !hasNoteToSend(c, *r.Receipt) {
+	if to == 0 || !hasNoteToSend(*r.Receipt) {
 		return fusion.ID{}
 	}
 	writer, _ := kv.Get[state.User](c, table.User.Named(c.Cmd.By))
@@ -61,7 +61,7 @@ func noteWriter(c *apply.Change, x reportReceiptOp, o *op.Op) fusion.Number {
 // instructDutyRoom gives our dispatchers the note of the site above, once. writer may be 0.
 func instructDutyRoom(c *apply.Change, r state.Report, receipt state.ReportReceipt, writer fusion.Number) {
 	m := r.Instruction(receipt, r.ToName+" ")
-	if !hasNoteToSend(c, receipt) || kv.Has(c, table.Message.OfID(m.ID)) {
+	if !hasNoteToSend(receipt) || kv.Has(c, table.Message.OfID(m.ID)) {
 		return
 	}
 	if m.From = writer; writer == 0 {
@@ -78,7 +78,7 @@ func instructDutyRoom(c *apply.Change, r state.Report, receipt state.ReportRecei
 // instructWithoutReport passes on the note to a report that we have lost in a restore. It reports whether the
 // receipt has a note, and comes from the site above.
 func instructWithoutReport(c *apply.Change, x reportReceiptOp, receipt state.ReportReceipt, o *op.Op) bool {
-	if !hasNoteToSend(c, receipt) || !slices.Contains(state.SitesAbove(c, c.Self().Number), o.Origin) {
+	if !hasNoteToSend(receipt) || !slices.Contains(state.SitesAbove(c, c.Self().Number), o.Origin) {
 		return false
 	}
 	lost := state.Report{ID: x.Report, ToName: c.PeerOf(o.Origin).Name, Exercise: o.Exercise}
@@ -89,14 +89,14 @@ func instructWithoutReport(c *apply.Change, x reportReceiptOp, receipt state.Rep
 
 // noteForLog returns the note as the end of a line of the duty log.
 func noteForLog(c *apply.Change, receipt state.ReportReceipt) string {
-	if !hasNoteToSend(c, receipt) {
+	if !hasNoteToSend(receipt) {
 		return ""
 	}
 	return fusion.Shorten("。批示："+receipt.Note, state.MaxText/2) // ". Instruction: "
 }
 
 // hasNoteToSend reports whether a receipt has a note that is to be sent as a message.
-func hasNoteToSend(c *apply.Change, receipt state.ReportReceipt) bool {
+func hasNoteToSend(receipt state.ReportReceipt) bool {
 	return !state.Blank(receipt.Note)
 }
 

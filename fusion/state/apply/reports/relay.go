@@ -278,7 +278,7 @@ func takeReportReceipt(c *apply.Change, x reportReceiptOp, o *op.Op, _ uint64) e
 	}
 	noWrittenReceipt := r.Receipt == nil || r.Receipt.Phoned
 	// A restored site takes the report over a second time, perhaps with another note.
-	if takenOver && (noWrittenReceipt || (hasNoteToSend(c, receipt) && x.At > r.Receipt.At)) {
+	if takenOver && (noWrittenReceipt || (hasNoteToSend(receipt) && x.At > r.Receipt.At)) {
 		r.State, r.Receipt = state.ReportReceived, &receipt
 		logReport(c, state.ReportReceivedEntry, r.Incident, x.Name+" "+r.Heading())
 	}
