@@ -104,7 +104,7 @@ type ExpireChange struct {
 	Audit      Millis `json:"audit"`
 	Limit      int    `json:"limit"` // at most so many objects; 0: MaxExpire
 
-	Jumps clock.Jumps // of the command or the view
+	Jumps clock.Jumps `json:"-"` // of the command or the view
 }
 
 // BatchChange applies several commands as one. Inner commands keep their own IDs.
