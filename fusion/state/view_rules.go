@@ -32,12 +32,12 @@ func (v *View) WithRelayed(m Message) (*View, error) { return v.rules.WithRelaye
 
 // ExpireDue reports whether an Expire would find anything to do, so that an idle site writes nothing.
 func (v *View) ExpireDue(x ExpireChange) (bool, error) {
-	x.Jumps = v.Jumps.Recent(int64(x.Now))
+	x.Jumps = v.Jumps
 	return kv.Ask(v.r, func(r kv.Source) bool { return v.rules.ExpireDue(r, x) })
 }
 
 // ExpireBacklog counts the objects that are due, up to a limit. A kind that can't be counted counts as one.
 func (v *View) ExpireBacklog(x ExpireChange, limit int) (int, error) {
-	x.Jumps = v.Jumps.Recent(int64(x.Now))
+	x.Jumps = v.Jumps
 	return kv.Ask(v.r, func(r kv.Source) int { return v.rules.ExpireBacklog(r, x, limit) })
 }
