@@ -55,7 +55,17 @@ func tagOf(rt route) string {
 			return t.Name
 		}
 	}
-	return ""
+	return otherTag.Name
+}
+
+// otherTag has the routes whose path no tag names.
+var otherTag = tag{"Other", "Further objects.", ""}
+
+func tagsOf(routes []route) []tag {
+	if slices.ContainsFunc(routes, func(rt route) bool { return tagOf(rt) == otherTag.Name }) {
+		return append(slices.Clone(tags), otherTag)
+	}
+	return tags
 }
 
 // operationID names an operation by its method and path, such as listUnits, getUnit, createMessage or ackAlert.

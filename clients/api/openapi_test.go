@@ -55,9 +55,6 @@ func describeRoutes(t *testing.T, routes []route) []byte {
 		if rt.summary == "" {
 			t.Errorf("%s has no summary", rt.pattern)
 		}
-		if tagOf(rt) == "" {
-			t.Errorf("%s has no tag: add the first word of its path to tags", rt.pattern)
-		}
 		if other := named[operationID(rt)]; other != "" {
 			t.Errorf("%s and %s have one name: add the newer one to operationIDs", other, rt.pattern)
 		}
@@ -88,7 +85,7 @@ func encodeDocument(t *testing.T, paths map[string]node, schemas node) []byte {
 		Info: node{"title": "Guantong 贯通", "version": "1", "description": introduction,
 			"license": node{"name": "Apache-2.0", "identifier": "Apache-2.0"}},
 		Servers: []node{{"url": "/", "description": "The node that serves this file, or any other node of its site."}},
-		Tags:    tags,
+		Tags:    tagsOf(routes),
 		Paths:   paths,
 		Components: node{"schemas": schemas, "securitySchemes": node{
 			"bearer": node{"type": "http", "scheme": "bearer", "description": "An API key, or a session's token."},

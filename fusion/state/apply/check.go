@@ -79,12 +79,12 @@ func (c *Change) CheckRevision(there bool, current, seen uint64, what string) er
 	return nil
 }
 
-// checkDeletion is CheckRevision for a deletion, which needn't name a revision.
-func (c *Change) checkDeletion(k state.NumberKey, current uint64, what string) error {
-	if k.Revision == 0 {
+// CheckDeletion is CheckRevision for a deletion, which needn't name the revision that its caller has seen.
+func (c *Change) CheckDeletion(current, seen uint64, what string) error {
+	if seen == 0 {
 		return nil
 	}
-	return c.CheckRevision(true, current, k.Revision, what)
+	return c.CheckRevision(true, current, seen, what)
 }
 
 // CheckNumberFor checks that a number is well-formed, and that it is free or belongs to the given kind of

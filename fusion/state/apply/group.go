@@ -120,7 +120,7 @@ func (c *Change) deleteGroup(k state.NumberKey) error {
 	if !there {
 		return refuse.Missing("group_unknown", "no group %s", k.Number)
 	}
-	if err := c.checkDeletion(k, old.Revision, "group"); err != nil {
+	if err := c.CheckDeletion(old.Revision, k.Revision, "group"); err != nil {
 		return err
 	}
 	if err := c.CheckOwnNumber(k.Number); err != nil {

@@ -123,7 +123,7 @@ func (c *Change) deletePosition(k state.NumberKey) error {
 	if err != nil {
 		return err
 	}
-	if err := c.checkDeletion(k, old.Revision, "position"); err != nil {
+	if err := c.CheckDeletion(old.Revision, k.Revision, "position"); err != nil {
 		return err
 	}
 	if old.Occupant != "" {

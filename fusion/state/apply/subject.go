@@ -24,7 +24,7 @@ type Subject struct {
 type (
 	Commands map[command.Type]interface{ rule() commandRule }
 	Ops      map[op.Type]interface{ rule() opRule }
-	// Events has for each type of event the function that decodes its object.
+	// Events has for each type of event the function that decodes its object, which is an EventOf.
 	Events map[string]func(kv.Source, kv.Key, []byte) any
 	// Resenders is keyed by the kind of object, such as "alert": the first word of a lost letter's About.
 	Resenders map[string]resender
@@ -32,11 +32,11 @@ type (
 
 // OnCommand declares a command whose payload is a T.
 type OnCommand[T any] struct {
-	Run     func(*Change, T) error // a *fusion.Error refuses the command
-	IsNew   bool                   // the previous release doesn't know it
-	UsesNew func(T) bool           // reports whether a payload has a field that the previous release doesn't know
-	Audit   string                 // the action of its audit entry; empty: it isn't audited
-	Class   Class
+	Run     func(*Change, T) error           // a *fusion.Error refuses the command
+	IsNew   bool                             // the previous release doesn't know it
+	UsesNew func(T) bool                     // reports whether a payload has a field that the previous release doesn't know
+	Audit   string                           // the action of its audit entry; empty: it isn't audited
+	Class   Class                            // what a node without a quorum does with it; by default it is refused
 	Reserve func(command.Command) ReserveUse // nil: it is refused on a full disk
 	Files   func(T) []string                 // must be on the disks of a majority first
 

@@ -120,7 +120,7 @@ func (c *Change) DeleteUnit(k state.NumberKey) error {
 	if !there {
 		return refuse.Missing("unit_unknown", "no unit %s", k.Number)
 	}
-	if err := c.checkDeletion(k, old.Revision, "unit"); err != nil {
+	if err := c.CheckDeletion(old.Revision, k.Revision, "unit"); err != nil {
 		return err
 	}
 	if err := c.CheckOwnNumber(k.Number); err != nil {
@@ -240,7 +240,7 @@ func (c *Change) DeleteExtension(k state.NumberKey) error {
 	if !there {
 		return refuse.Missing("extension_unknown", "unit %s has no extension", k.Number)
 	}
-	if err := c.checkDeletion(k, old.Revision, "extension"); err != nil {
+	if err := c.CheckDeletion(old.Revision, k.Revision, "extension"); err != nil {
 		return err
 	}
 	for _, k := range []kv.Key{table.Extension.Of(k.Number), table.ExtensionSecret.Of(k.Number),
