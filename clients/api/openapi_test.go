@@ -68,10 +68,10 @@ func describeRoutes(t *testing.T, routes []route) []byte {
 	for _, x := range socketObjects() {
 		types.of(reflect.TypeOf(x))
 	}
-	return encodeDocument(t, paths, types.all)
+	return encodeDocument(t, tagsOf(routes), paths, types.all)
 }
 
-func encodeDocument(t *testing.T, paths map[string]node, schemas node) []byte {
+func encodeDocument(t *testing.T, tags []tag, paths map[string]node, schemas node) []byte {
 	t.Helper()
 	document := struct {
 		OpenAPI    string
@@ -85,7 +85,7 @@ func encodeDocument(t *testing.T, paths map[string]node, schemas node) []byte {
 		Info: node{"title": "Guantong 贯通", "version": "1", "description": introduction,
 			"license": node{"name": "Apache-2.0", "identifier": "Apache-2.0"}},
 		Servers: []node{{"url": "/", "description": "The node that serves this file, or any other node of its site."}},
-		Tags:    tagsOf(routes),
+		Tags:    tags,
 		Paths:   paths,
 		Components: node{"schemas": schemas, "securitySchemes": node{
 			"bearer": node{"type": "http", "scheme": "bearer", "description": "An API key, or a session's token."},

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/reply"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
@@ -48,24 +47,4 @@ func (m Message) InDistress() bool {
 		return hasFrozenHelpWords(m.Text)
 	}
 	return m.Verdict == VerdictDistress
-}
-
-// VerdictOf returns the verdict on a text. leftOver says that a part of it wasn't dealt with, such as a figure that
-// no warning has counted. A gateway that adds words of its own to a text puts this verdict into Message.Verdict.
-func VerdictOf(said reply.Meaning, leftOver bool) TextVerdict {
-	switch {
-	case said.Distress:
-		return VerdictDistress
-	case said.NeedsHuman() || leftOver:
-		return VerdictUnclear
-	}
-	return VerdictUnderstood
-}
-
-// HasHelpWords reports whether a message's text has words of distress.
-func (m Message) HasHelpWords() bool { return reply.Distress(m.Text) }
-
-// CallsForHelp reports whether a message that isn't accepted yet has such words, or is meant for the duty room.
-func (m Message) CallsForHelp() bool {
-	return m.HasHelpWords() || slices.Contains(m.To, DutyRoom(m.From))
 }

@@ -183,9 +183,10 @@ func TestAWriterStaysMarkedUntilADispatcherHasReadAllTheirTexts(t *testing.T) {
 }
 
 func TestOnlyOneFileAsksTheReader(t *testing.T) {
-	for _, name := range must[[]string](t)(filepath.Glob("*.go")) {
+	glob := func(pattern string) []string { return must[[]string](t)(filepath.Glob(pattern)) }
+	for _, name := range slices.Concat(glob("../*.go"), glob("../*/*.go"), glob("*/*.go")) {
 		imports := strings.Contains(string(must[[]byte](t)(os.ReadFile(name))), `/fusion/reply"`)
-		if imports && name != "verdict_reader.go" && !strings.HasSuffix(name, "_test.go") {
+		if imports && filepath.Base(name) != "verdict_reader.go" && !strings.HasSuffix(name, "_test.go") {
 			t.Errorf("%s imports the reader, whose words Apply must not depend on", name)
 		}
 	}
