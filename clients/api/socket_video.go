@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/guantong-net/guantong/clients/pictures"
 	"github.com/guantong-net/guantong/clients/webrtc"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
@@ -13,7 +14,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
-// The client's messages about pictures. Package pictures carries them out; here are the caller's rights.
+// This file handles a socket's messages about video. It checks the caller's rights, and leaves the work to conn.wall,
+// a pictures.Wall: all the video that one client watches, each source in a numbered slot, and all that it films. To
+// film is to send one's camera or screen live. The wall calls back May, Groups, Screen and Rate.
+
+var _ pictures.Client = (*conn)(nil)
 
 // tracks and trackKinds tell what a page can send pictures of, in the order of its m-lines.
 var (
@@ -83,7 +88,7 @@ func (c *conn) film(_ context.Context, f clientFrame, vis *visibility) error {
 	info := video.Info{ID: c.filmID(f.What), Name: vis.Unit.Label(), Kind: trackKinds[track], Unit: vis.Unit.Number,
 		Groups: f.Groups}
 	if vis.OnPhone() {
-		info.Powers = video.Roams
+		info.Powers = video.Roams // marks a smartphone's camera, whose Kind is the same as a console's
 	}
 	source, err := c.wall.Film(track, info)
 	if err == nil {

@@ -5,6 +5,11 @@ import (
 	"sync"
 )
 
+// This file keeps track of who hears a stream. Packets aren't sent from that list itself, but from a fanout
+// (fanout.go): a copy of it in batches, one for each Outlet and stage, so that no lock of the audience is held while
+// sending. A member's stage says what it needs with its next packet. A newcomer needsMarker, the flag that says that
+// the packets' numbering starts anew, or needsPreRoll: first the last packets of the burst, which it has missed.
+
 // audience is the set of members (listeners) that get the same packets. Members are added and removed with
 // Switch.mu held. Deliveries take only the audience's own lock, for the time of a copy.
 type audience struct {
@@ -14,7 +19,7 @@ type audience struct {
 	groups  []*outletGroup
 	places  map[*member]place
 	version uint64  // counts changes
-	spare   *fanout // nil while a delivery has it
+	spare   *fanout // reused for each packet; nil while a delivery has borrowed it
 
 	targetRoom, groupRoom int // what a fanout has room for
 }

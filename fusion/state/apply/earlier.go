@@ -1,9 +1,6 @@
 package apply
 
 import (
-	"strings"
-
-	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
@@ -28,6 +25,8 @@ const (
 	AlertKeepsItsUnit                       // a unit with an open alert can't be deleted
 )
 
+// adoptEarlierRules gives this command the EarlierRules if the record is older than the previous release. VersionRaise
+// is exempt, since it is the migration itself: it builds today's indexes, and deletes the notes that those rules store.
 func (c *Change) adoptEarlierRules() {
 	if version := state.VersionOf(c); version < state.PreviousVersion && c.Cmd.Type != command.VersionRaise {
 		rules := *c.Rules
@@ -47,23 +46,4 @@ func (c *Change) MeantRevision(seen, current uint64) uint64 {
 		return seen
 	}
 	return c.Rules.earlier.Renumber(c, seen, current)
-}
-
-// The "frozen" functions look for our own wording in a text that a site of any release may have written. So that
-// wording must never change.
-
-// FrozenPartnersOrderByText recognises a partner's order that another site has passed on, by "evacuate at once".
-func FrozenPartnersOrderByText(m state.Message) bool {
-	return m.Precedence == fusion.Flash && m.CallsOff.IsZero() && strings.Contains(m.Text, "【撤离令：立即撤离】")
-}
-
-// frozenWithoutDoubt drops the note that a marked alert may be real.
-func frozenWithoutDoubt(text string) string {
-	return strings.ReplaceAll(text, state.MayBeRealNote, "")
-}
-
-// FrozenBareTitle returns a warning's title without the notes that it was lifted or extended.
-func FrozenBareTitle(title string) string {
-	bare, _, _ := strings.Cut(state.FrozenWithoutLifted(title), state.ExtendedMark)
-	return bare
 }

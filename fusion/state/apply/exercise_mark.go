@@ -89,7 +89,7 @@ func (c *Change) declareReal(k state.IDKey) error {
 func (c *Change) replaceByRealAlert(old state.Alert, id fusion.ID) {
 	actual := old
 	actual.Exercise, actual.Pressed = "", cmp.Or(old.Pressed, old.Raised)
-	actual.Text = frozenWithoutDoubt(old.Text)
+	actual.Text = withoutMayBeRealNote(old.Text)
 	if c.hasMarkedDrawings(old.Unit) {
 		actual.Text = state.AddLine(actual.Text, markedDrawingsNote)
 	}

@@ -14,8 +14,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// FixSubject declares fixes: each unit's last known location. Other sites get a fix in batches from the feed
-// (fix_feed.go), or as an op if no batch reaches them.
+// A fix is a unit's last known location. It reaches other sites in one of two ways. Most get it from the feed
+// (fix_feed.go): a table of each unit's latest fix, which nodes send to their neighbours in batches, outside the
+// ledger. A site that no batch reaches, such as one behind a thin link, gets it as an op.
+
+// FixSubject declares fixes. Their commands are Passing: a fix is soon outdated, so a node without a quorum applies it
+// but doesn't keep it in its outbox.
 func FixSubject() Subject {
 	return Subject{
 		Commands: Commands{
@@ -65,17 +69,20 @@ func (c *Change) setFix(f state.Fix) error {
 		return nil
 	}
 	if !state.TreeOf(c).Members.Has(self.Number) {
-		c.renewFixesLater() // for our return, even if that is to the same parent
+		// We are outside the tree, so all our fixes must be fed again when we rejoin. That starts by itself only if the
+		// sites above us have changed, and we may get the same parent.
+		c.renewFixesLater()
 	}
 	sites := c.sitesSeeingUnit(f.Unit)
 	if len(sites) == 0 {
 		return nil
 	}
-	c.TellUnit(f.Unit, uint8(fusion.Priority), sites)
-	c.feedOwnFix(f, sites)
+	c.TellUnit(f.Unit, uint8(fusion.Priority), sites) // a site can't apply a fix before it knows the unit
+	c.feedAsSigner(f, sites)
 	o := op.Op{ID: c.fixOpID(f), Type: op.UnitFixed, Precedence: uint8(fusion.Routine), Lifetime: fixLife,
 		Exercise: f.Exercise}
 	// First: if the store is full, this op is given up before others of its precedence.
+	// Fleeting: it isn't sent again to a site that was restored from a backup.
 	letter := ledger.Letter{Op: o, About: "fix " + f.Unit.String(), First: true, Fleeting: true}
 	c.Send(letter, fixOp{f.Unit, f.Lat, f.Lon, f.Accuracy, f.At}, c.beyondFeed(f.Unit, sites))
 	return nil
@@ -123,7 +130,7 @@ func (c *Change) takeFix(x fixOp, o *op.Op, _ uint64) error {
 	}
 	c.Rules.On.ForeignFix.Run(c, f)
 	if c.saveFix(f) && fromBelow {
-		c.feedOwnFix(f, c.sitesSeeingUnit(f.Unit)) // we speak for a site below that can't send batches
+		c.feedAsSigner(f, c.sitesSeeingUnit(f.Unit)) // we speak for a site below that can't send batches
 	}
 	return nil
 }

@@ -16,8 +16,8 @@ import (
 
 const feedLife = state.Millis(24 * 3600e3) // how long a fix stays in the feed
 
-// feedOwnFix feeds a fix that this site will sign: that of our own unit, or one that came as an op from below.
-func (c *Change) feedOwnFix(f state.Fix, sites []fusion.Site) {
+// feedAsSigner feeds a fix that this site will sign: that of our own unit, or one that came as an op from below.
+func (c *Change) feedAsSigner(f state.Fix, sites []fusion.Site) {
 	if x, shared := c.ownSharedFix(f, sites); shared {
 		c.feedFix(x)
 	}

@@ -172,8 +172,10 @@ func orderUpkeep() Expiry {
 	}
 }
 
-// tendSoon leaves the rest of some work on an order to the next Expire.
+// tendSoon leaves the rest of some work on an order to the next Expire, by making it due at time 0.
 func (c *Change) tendSoon(order fusion.ID) { c.Set(table.OrderDue.At(0, order), kv.Present) }
+
+func (c *Change) isTendedSoon(order fusion.ID) bool { return kv.Has(c, table.OrderDue.At(0, order)) }
 
 func (c *Change) tendOrder(id fusion.ID, now state.Millis) {
 	r, there := state.FindRollCall(c, id)

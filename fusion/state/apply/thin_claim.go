@@ -12,29 +12,46 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// A thin link, such as Beidou or shortwave, carries so little that ops compete for it. An op's claim tells the relay's
-// queue its class (op.Help first; op.Later waits for a fast link), and which definitions of units and groups must cross
-// with it. This file computes the claim for each type of op. See fusion/relay/THIN.md.
+// A thin link, such as Beidou or shortwave, carries so little that ops compete for it. This file computes each op's
+// claim (op.Claim), by which the relay's queue ranks it. See fusion/relay/THIN.md.
+//
+// A claim has one of five classes, which are served in this order: Help (a call for help), Words (what somebody wrote
+// or waits for), Sum (a count that keeps changing), State (only the newest counts) and Later (it waits for a fast
+// link). It also lists the definitions, of units and groups, that the op Needs. A definition crosses only if an op
+// needs it.
 
-// Claim implements state.Rules. It asks the op's own rule, and corrects the class for the way that the op takes.
+// Claim implements state.Rules. The rule of the op's type makes the claim. Four corrections then adapt its class to the
+// op's way to the neighbour "to". They apply in order, and each overrides those before it.
 func (m *Machine) Claim(r kv.Source, o *op.Op, to fusion.Site) op.Claim {
 	inner := o.Inside()
+	isCircular := inner != o // o is only the wrapping: a parcel or a vouched copy
 	rule, known := m.ops[inner.Type]
 	if !known { // a later release wrote it
 		return op.Claim{Class: op.Words}
 	}
-	claim := rule.claim(Crossing{r, inner, to, inner != o})
-	claim.For, claim.Routed = sitesServed(o, to), inner != o
+	claim := rule.claim(Crossing{r, inner, to, isCircular})
+	claim.For, claim.Routed = sitesServed(o, to), isCircular
 	if o.Type == op.CircularVouched && len(claim.Needs) > 0 {
-		claim.Needs = claim.Needs[1:] // it brings its sender's name
+		// A vouched copy has its sender's name in it, so it doesn't need that unit, which DefinitionsOf puts first.
+		claim.Needs = claim.Needs[1:]
 	}
-	state.SetIf(&claim.Class, op.Words, claim.Defines != "" && isNeededAlready(r, o))
-	if o.Type == op.CircularPassed && !worthAGuess(o, claim) && claim.For.Minus(state.RoutesOf(r).Guessed).Empty() {
+
+	// 1. A definition goes at once if an op further on is waiting for it.
+	if claim.Defines != "" && isNeededAlready(r, o) {
+		claim.Class = op.Words
+	}
+	// 2. A parcel waits unless it is urgent enough, if the ways to all its sites are only guesses.
+	if o.Type == op.CircularPassed && !worthAGuess(o, claim) && allWaysAreGuesses(r, claim.For) {
 		claim.Class = op.Later
 	}
-	state.SetIf(&claim.Class, op.Later, inner.Origin == to) // its author sent it to us, and so has no better way
-	// Outside a tree there is little housekeeping, and a fast link may never come.
-	if claim.Class == op.Later && !o.Type.FastOnly() && len(o.Payload) <= shortOp && !state.TreeOf(r).Members.Has(to) {
+	// 3. An op waits if it would go back to its author, who sent it to us for lack of a better way.
+	if inner.Origin == to {
+		claim.Class = op.Later
+	}
+	// 4. A short op doesn't wait if the neighbour is outside the tree, since a fast link to it may never come. The link
+	// has room for that, as it carries none of the tree's own traffic.
+	mayCross := !o.Type.FastOnly() && len(o.Payload) <= shortOp
+	if claim.Class == op.Later && mayCross && !state.TreeOf(r).Members.Has(to) {
 		claim.Class = op.State
 	}
 	return claim
@@ -50,8 +67,9 @@ type Crossing struct {
 	circular bool
 }
 
-// isNeededAlready reports whether a definition that we pass on has come by a thin link or on a detour. It then follows
-// an op that needs it, which may have left here already.
+// isNeededAlready reports whether a definition that we pass on has come by a thin link, or on a detour: through us,
+// because its author's own link is silent. Either way it was sent only because an op needs it. That op may have left
+// here already, and then nothing in our queue would ask for the definition.
 func isNeededAlready(r kv.Source, o *op.Op) bool {
 	self, _ := kv.Get[state.Site](r, table.Site.Key())
 	if o.Type != op.CircularPassed {
@@ -61,8 +79,13 @@ func isNeededAlready(r kv.Source, o *op.Op) bool {
 	return len(p.Path) > 0 && state.ThinNeighbours(r, self.Number).Has(p.Path[len(p.Path)-1])
 }
 
-// worthAGuess reports whether a parcel may use a thin link to a neighbour that perhaps can't pass it on. Its author
-// guesses for immediate and above. A site on the way guesses again only for flash. Calls for help always go.
+// allWaysAreGuesses reports whether our route to each of the sites relies on old news of a link that may be down.
+func allWaysAreGuesses(r kv.Source, sites tree.Set) bool {
+	return sites.Minus(state.RoutesOf(r).Guessed).Empty()
+}
+
+// worthAGuess reports whether a parcel may use a thin link to a neighbour that perhaps can't pass it on. At its
+// author's site it must be immediate or above, and at a site on the way flash or above. Help and Vital ops always go.
 func worthAGuess(o *op.Op, c op.Claim) bool {
 	p, _ := state.OpPayload[op.Parcel](o)
 	least := fusion.Immediate
@@ -70,6 +93,7 @@ func worthAGuess(o *op.Op, c op.Claim) bool {
 	return c.Class == op.Help || c.Vital || o.Level() <= least
 }
 
+// sitesServed returns the sites that get an op by way of the neighbour "to".
 func sitesServed(o *op.Op, to fusion.Site) tree.Set {
 	switch o.Type {
 	case op.CircularPassed:
@@ -93,11 +117,18 @@ func DefinitionsOf(unit fusion.Number, groups ...fusion.Number) []string {
 	return refs
 }
 
+// messageOpClaim puts a message in the class Words or Help, and may set these flags:
+//   - Vital: it is from or for somebody with an open alert. It counts as flash, and may take any bearer.
+//   - Chat: it is Help only because it is for the duty room. A flood of such messages doesn't count as flash.
+//   - Leads: it is a real order or its call-off, and goes first within its precedence.
 func messageOpClaim(x state.MessageOp, o Crossing) op.Claim {
 	c := op.Claim{Class: op.Words, Sender: x.From, Needs: DefinitionsOf(x.From, x.To...)}
 	m := state.Message{From: x.From, To: x.To, Position: x.Position, Text: x.Text}
-	if c.Vital = isWithCaller(o, m, o.to); m.HasHelpWords() || (!c.Vital && m.CallsForHelp()) {
-		c.Class, c.Subject, c.Chat = op.Help, messageRef(o.ID), !m.HasHelpWords()
+	c.Vital = isWithCaller(o, m, o.to)
+	distress := m.HasHelpWords()
+	chat := !distress && !c.Vital && m.CallsForHelp() // without words of distress, that means "for the duty room"
+	if distress || chat {
+		c.Class, c.Subject, c.Chat = op.Help, messageRef(o.ID), chat
 	} else if ours, _ := kv.Get[state.Message](o, table.Message.OfID(o.ID)); ours.Exercise == "" {
 		c.Leads = !ours.Order.IsZero() || !ours.CallsOff.IsZero()
 	}
@@ -197,7 +228,7 @@ func (o Crossing) ifFromNeighbour() op.Claim {
 // News of a burst brings no speech, and only a neighbour of the talker's site gets a sketch of it.
 func (x BurstOp) Claim(o Crossing) op.Claim {
 	c := o.ifFromNeighbour()
-	c.Sender, c.Needs = x.Talker, DefinitionsOf(x.Talker, x.Groups...)[1:]
+	c.Sender, c.Needs = x.Talker, DefinitionsOf(x.Talker, x.Groups...)[1:] // only the groups, without the talker
 	return c
 }
 

@@ -12,7 +12,9 @@ import (
 // View answers queries on one consistent state of the ledger.
 type View struct {
 	reader kv.Reader
-	Jumps  clock.Jumps // of the wall clock of the node that reads
+	// Jumps are the steps of the reading node's wall clock, as when somebody sets it. A lifetime is a duration, so
+	// queries move its stored end by the time that the clock has skipped. Otherwise a step forward would expire ops.
+	Jumps clock.Jumps
 }
 
 // NewView makes a View on a Reader.
@@ -25,7 +27,7 @@ type Stream struct {
 	Last        uint64    // the last number that was assigned
 	Acked       op.Ranges // numbers that the destination has acknowledged
 	Voids       op.Ranges // numbers that were given up and aren't acknowledged yet
-	FastVoids   op.Ranges // those of Voids whose ops stayed off thin bearers
+	FastVoids   op.Ranges // those of Voids whose ops were FastOnly. Nodes of earlier releases keep them off thin links
 	Count       int       // waiting ops
 	Size        int64     // octets of the waiting ops
 	Heard       uint64    // the destination's incarnation that acknowledged last
@@ -36,8 +38,8 @@ type Outgoing struct {
 	Seq        uint64
 	ID         fusion.ID
 	Precedence fusion.Precedence
-	Size       int // octets, approximately
-	Ends       int64
+	Size       int   // octets, approximately
+	Ends       int64 // the end of its lifetime in ms since 1970, moved by View.Jumps; 0: it has none
 	HLC        uint64
 	FastOnly   bool // it waits for a fast link, whatever its op.Claim
 }
@@ -54,7 +56,7 @@ type Transit struct {
 	TransitKey
 	From       fusion.Site
 	Precedence fusion.Precedence
-	Ends       int64
+	Ends       int64 // as in Outgoing
 	HLC        uint64
 	Size       int
 	FastOnly   bool // see op.Type.FastOnly
@@ -93,8 +95,10 @@ func (v View) OpAt(dest fusion.Site, incarnation, seq uint64) (op.Op, error) {
 		return op.Op{}, err
 	}
 	o, err := v.Op(e.ID)
-	// An op that still waits may be sent again to a restored site. It is stored with its latest number alone.
-	if err == nil && (len(o.Audience) > op.MaxAudience || o.SequenceAt(dest) != seq) {
+	// An op that is sent again, as to a restored site, gets a new number, and its stored Audience has only that one.
+	// An entry from the first sending may still wait, and its letter must carry the entry's own number.
+	renumbered := o.SequenceAt(dest) != seq
+	if err == nil && (len(o.Audience) > op.MaxAudience || renumbered) {
 		o.Audience = []op.Sequence{{Site: dest, Seq: seq}}
 	}
 	return o, err
@@ -123,8 +127,8 @@ func (v View) Blocked(s fusion.Site) (int, error) {
 	return n, err
 }
 
-// Unblocked reports whether work is left that exceeded the write limits of earlier commands: ops whose
-// objects have arrived, or ops to be sent again.
+// Unblocked reports whether work is left for another command: ops that are no longer blocked, since their objects have
+// arrived, but aren't applied yet; or ops to be sent again. Earlier commands left it because of their write limit.
 func (v View) Unblocked() (bool, error) {
 	return kv.Ask(v.reader, func(r kv.Source) bool {
 		return kv.Any(r, tWait.Named(unblockedPrefix)) || kv.Any(r, tWait.Named(resendPrefix))

@@ -36,7 +36,7 @@ func titleCancellation(c *apply.Change, n *state.Notice, earlier []state.Notice)
 			n.Title = lifter(c, *n, earlier) + warning.TimeInWords(n.Warning.ID.Sent) + "解除" + subject
 			return
 		}
-		n.Title = apply.FrozenBareTitle(earlier[0].Title)
+		n.Title = apply.TitleWithoutNotes(earlier[0].Title)
 	}
 	if n.Title == "" && len(n.Warning.Refers) > 0 {
 		n.Title = n.Warning.Refers[0].Identifier

@@ -14,7 +14,7 @@ import (
 // namePartnersOrder recognises a partner's order by its text when another site passes it on, and sets
 // Message.Order.
 func namePartnersOrder(c *apply.Change, m *state.Message) {
-	if apply.FrozenPartnersOrderByText(*m) && state.IsUpgraded(c) && apply.IsPartnersUnit(c, m.From) {
+	if apply.ReadsAsPartnersOrder(*m) && state.IsUpgraded(c) && apply.IsPartnersUnit(c, m.From) {
 		m.Order = m.ID
 	}
 }

@@ -39,23 +39,31 @@ func (c *Change) confirmStandingOrder(x state.OrderConfirmation) error {
 	return nil
 }
 
-// noteLateSignature ticks off somebody who signs for an order's message late. A long list waits for the next Expire:
-// one command may bring hundreds of signatures, and each save sends the whole list to every console.
+// noteLateSignature ticks off somebody who signs for an order's message late. For a long list tendSoon leaves that to
+// the next Expire command, the record's timed upkeep: one command may bring hundreds of signatures, and each save sends
+// the whole list to every console.
 func (c *Change) noteLateSignature(m state.Message, reached state.ReceiptState) {
 	if reached != state.Signed || m.Order.IsZero() {
 		return
 	}
+	// These tests use only keys, since a list is costly to decode.
 	k := state.RollCallKey(c, m.Order)
-	if k == nil || kv.Has(c, append(state.OpenRollCallsKey(), k[1:]...)) || kv.Has(c, table.OrderDue.At(0, m.Order)) {
+	if unknownOrder := k == nil; unknownOrder || c.isStillCalling(k) || c.isTendedSoon(m.Order) {
 		return
 	}
 	switch r, _ := kv.Get[state.RollCall](c, k); {
 	case !r.Stands(c.At()):
-	case len(r.Called) > state.MaxRolled || !c.Roomy():
+	case len(r.Called) > state.MaxRolled || !c.Roomy(): // longer than a plain roll-call: an order may have MaxOrdered
 		c.tendSoon(r.ID)
 	default:
 		c.tickOffLateSignatures(r)
 	}
+}
+
+// isStillCalling reports whether the list with a key is in the index of open lists. Its key there is the same but for
+// the first byte, the table's, in place of which it has the index's prefix.
+func (c *Change) isStillCalling(list kv.Key) bool {
+	return kv.Has(c, append(state.OpenRollCallsKey(), list[1:]...))
 }
 
 func (c *Change) tickOffLateSignatures(old state.RollCall) {
@@ -68,7 +76,8 @@ func (c *Change) tickOffLateSignatures(old state.RollCall) {
 	c.saveLateConfirmations(old, called)
 }
 
-// lateReply is an SMS that confirms a call list after its order's calling has ended.
+// lateReply is an SMS that confirms a call list after its order's calling has ended. A call list is the notice that
+// texts and rings the people who haven't confirmed an order.
 type lateReply struct {
 	order fusion.ID
 	unit  fusion.Number
@@ -76,14 +85,16 @@ type lateReply struct {
 }
 
 // tickOffLateReplies saves each list once. A reply isn't turned into a signature, since an SMS is weaker proof.
+// Replies that are left when the command has no more room aren't tried again: they stay only on their call list.
 func (c *Change) tickOffLateReplies(replies []lateReply) {
 	for len(replies) > 0 && c.Roomy() {
 		id := replies[0].order
 		old, _ := state.FindRollCall(c, id)
 		called := slices.Clone(old.Called)
 		for _, x := range replies {
-			if i := slices.IndexFunc(called, state.RollEntry{Unit: x.unit}.Same); x.order == id && i >= 0 &&
-				!called[i].Voids(x.at) {
+			i := slices.IndexFunc(called, state.RollEntry{Unit: x.unit}.Same)
+			// An entry voids a reply that came before its unit's site got a new server.
+			if x.order == id && i >= 0 && !called[i].Voids(x.at) {
 				called[i].TakeAnswer(state.RollEntry{State: state.RollAnswered, At: x.at, How: state.RollByText})
 			}
 		}
