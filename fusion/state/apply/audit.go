@@ -146,8 +146,10 @@ func (d *differences) compare(field string, old, fresh any) {
 // described wraps a command's handler, so that its audit entry lists the differences that find returns.
 func described[T any](run func(*Change, T) error, find func(kv.Source, T) differences) func(*Change, T) error {
 	return func(c *Change, x T) error {
-		d := find(c, x)
-		c.Detail, c.Access = strings.Join(d.lines, "; "), d.access
+		if c.Follows(AuditListsChanges) {
+			d := find(c, x)
+			c.Detail, c.Access = strings.Join(d.lines, "; "), d.access
+		}
 		return run(c, x)
 	}
 }

@@ -23,6 +23,7 @@ const (
 	NameplateHasEvents                      // a change of the nameplate emits an event
 	LiftingsKeepTheirWords                  // a warning's lifting says what has ended, and keeps the issuer's text
 	AlertKeepsItsUnit                       // a unit with an open alert can't be deleted
+	AuditListsChanges                       // an audit entry says what has changed; a site's founding comes before its first version
 )
 
 // adoptEarlierRules gives this command the EarlierRules if the record is older than the previous release. VersionRaise

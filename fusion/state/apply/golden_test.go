@@ -12,8 +12,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/rulebook"
 )
 
-// The file has the logs of many small sites, with nearly every kind of command. Each ends with the hash to which
-// release 0.4 has come. Another hash means that nodes would differ during an upgrade, so never write the file anew.
+// The file has the logs of many small sites, with nearly every kind of command; the last two are foundings. Each ends
+// with the hash to which release 0.4 has come. Another hash means that nodes would differ during an upgrade, so never
+// write a hash anew.
 func TestThePreviousReleasesLogsComeToItsState(t *testing.T) {
 	logs, err := os.ReadFile("testdata/a761fb67e.log")
 	if err != nil {
