@@ -85,7 +85,6 @@ type lateReply struct {
 }
 
 // tickOffLateReplies saves each list once. A reply isn't turned into a signature, since an SMS is weaker proof.
-// Replies that are left when the command has no more room aren't tried again: they stay only on their call list.
 func (c *Change) tickOffLateReplies(replies []lateReply) {
 	for len(replies) > 0 && c.Roomy() {
 		id := replies[0].order
@@ -102,6 +101,10 @@ func (c *Change) tickOffLateReplies(replies []lateReply) {
 			c.saveLateConfirmations(old, called)
 		}
 		replies = slices.DeleteFunc(replies, func(x lateReply) bool { return x.order == id })
+	}
+	if len(replies) > 0 && state.IsUpgraded(c) {
+		// "Too many late SMS confirmations came at once. Some aren't on their order's list; see its call list."
+		c.NoteCut("", "同时收到的迟到短信确认过多，部分未能记入撤离令名单，请在相应的叫应记录中核对。")
 	}
 }
 
