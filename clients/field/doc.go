@@ -1,7 +1,7 @@
 // Package field is a field terminal (野外终端). It lets a unit send and receive messages and report its location
 // with nothing but its own disk. It exchanges all that with its home site over any bearer (链路) that is up.
 //
-// Record is the terminal's record: the state machine of a site (package state) on a store of its own, without
+// Record is the terminal's record: the state machine of a site (state/apply) on a store of its own, without
 // Raft. Terminal connects it to package relay and to its bearers. Talk is live speech. API is the
 // local HTTP interface for other programs on the machine.
 //

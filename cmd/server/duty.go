@@ -61,7 +61,7 @@ func (s *dutyJobs) escalate(ctx context.Context, alert fusion.ID, stage uint8) e
 }
 
 // callParent logs that nobody here has taken an alert. The next escalation stage is recorded after it; that
-// makes package state call the site above, where the stages begin again.
+// makes the record call the site above, where the stages begin again.
 func (s *dutyJobs) callParent(_ context.Context, a state.Alert) error {
 	s.log.Error("an emergency alert has not been acknowledged by anybody; the site above is told, if there is one",
 		"alert", a.ID.String(), "unit", a.Unit.String(), "asked", len(a.Calls))

@@ -8,7 +8,7 @@
 //
 // Each stage is recorded (AlertEscalate), so a new leader continues where the last one stopped. The calls are
 // made before the stage is recorded: after a crash in between, telephones ring twice instead of never.
-// Package state decides whom a stage calls. The clock and all actions are passed in.
+// The record decides whom a stage calls. The clock and all actions are passed in.
 //
 // Package queue raises alerts for pleas, reports and texts that wait. They begin at the duty phones.
 //

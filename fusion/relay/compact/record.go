@@ -42,7 +42,7 @@ type mail struct {
 // milliBits is how many bits of a time in ms are sent: they cover six days before and after now.
 const milliBits = 30
 
-// mailID returns the ID that package state gives to the op that brings a message from the home site to a
+// mailID returns the ID that the record gives to the op that brings a message from the home site to a
 // terminal.
 func mailID(message fusion.ID, to fusion.Site) fusion.ID {
 	sum := sha256.Sum256(append(append([]byte("op\x00"), message[:]...), "mail "+message.String()+" to "+to.Unit().String()...))

@@ -9,5 +9,5 @@
 // Open reads whatever Seal writes. No input makes it panic or exceed the package's limits. A letter that was
 // only read, and not opened, may be forged.
 //
-// The package does no I/O. Package state applies ops, and package relay carries them.
+// The package does no I/O. Package state/apply applies ops, and package relay carries them.
 package op

@@ -7,7 +7,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// Type says what an op does at its destination. A number is never reused. Package state declares each type's
+// Type says what an op does at its destination. A number is never reused. A subject declares each type's
 // payload next to the code that applies it.
 type Type uint16
 

@@ -1,5 +1,5 @@
 // Package search indexes messages by pairs of neighbouring characters, and finds them. Chinese thus needs no
 // word segmentation, and every node comes to the same index.
 //
-// Package state adds, removes and finds messages with it. See DESIGN.md.
+// Package state/apply adds and removes messages, and package state finds them. See DESIGN.md.
 package search
