@@ -36,6 +36,11 @@ func (k *Keeper) series(store backup.Store) backup.Series {
 func (k *Keeper) backUp(ctx context.Context, t *target, forUpgrade bool) error {
 	begun := k.cfg.Now()
 	err := k.write(ctx, t, forUpgrade)
+	if errors.Is(err, ErrNeedsKey) {
+		if failure := k.backUpInInterim(ctx); failure != nil { // this is the worse news: there is no backup at all
+			err = fmt.Errorf("%v; the one in %s failed too: %w", err, interimDir, failure)
+		}
+	}
 	if err == nil || ctx.Err() != nil {
 		t.retryAt = time.Time{}
 		return err
@@ -55,11 +60,6 @@ func (k *Keeper) backUp(ctx context.Context, t *target, forUpgrade bool) error {
 		last.Error, last.ErrorZh = cause.En, cause.Zh
 		last.Cause = causeOf(err)
 		k.change(func(s *Status) { s.Targets[t.index] = last })
-	}
-	if errors.Is(err, ErrNeedsKey) {
-		if err := k.backUpInInterim(ctx); err != nil {
-			k.cfg.Log.ErrorContext(ctx, "a backup failed", "to", interimDir, "error", err)
-		}
 	}
 	return err
 }

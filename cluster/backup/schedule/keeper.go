@@ -50,8 +50,8 @@ type Keeper struct {
 	others  *gossip.Table[Status]
 	saving  sync.Mutex // orders the changes of the status; locked before mu
 
-	interim      sync.Mutex // held while interimDir is changed
-	interimTried time.Time
+	interim     sync.Mutex // held while interimDir is changed
+	interimMade time.Time
 
 	mu       sync.Mutex
 	status   Status

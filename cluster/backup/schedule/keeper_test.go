@@ -198,3 +198,21 @@ func TestOnlyAVitalDiskKeepsItsReserveFromABackup(t *testing.T) {
 		t.Error("the system's disk loses its reserve")
 	}
 }
+
+func TestAFailedInterimBackupIsShownAndTriedAgainSoon(t *testing.T) {
+	r := newRig(t, Target{Dir: t.TempDir()})
+	r.after(0, 1, "")
+	source := r.cfg.Source
+	r.cfg.Key = func(bool) ([]byte, error) { return nil, ErrNeedsKey }
+	r.cfg.Source = func(context.Context) (backup.Source, error) { return backup.Source{}, errors.New("no snapshot") }
+	r.after(day, 1, "backup_failed")
+	if s := r.statusOf(r.targets[0]); s.Cause == noKey || !strings.Contains(s.Error, "no snapshot") {
+		t.Errorf("without any backup: %+v", s)
+	}
+	r.cfg.Source = source
+	r.after(time.Minute, 1, "backup_failed")
+	list, err := r.series(backup.Directory(filepath.Join(r.cfg.Data, interimDir))).Generations(t.Context())
+	if s := r.statusOf(r.targets[0]); len(list) != 1 || err != nil || s.Cause != noKey {
+		t.Errorf("%d interim generations, %v: %+v", len(list), err, s)
+	}
+}

@@ -44,10 +44,9 @@ func (k *Keeper) backUpInInterim(ctx context.Context) error {
 	k.interim.Lock()
 	defer k.interim.Unlock()
 	dir, now := filepath.Join(k.cfg.Data, interimDir), k.cfg.Now()
-	if k.cfg.Every == 0 || now.Sub(k.interimTried).Abs() < k.cfg.Every {
+	if k.cfg.Every == 0 || now.Sub(k.interimMade).Abs() < k.cfg.Every {
 		return nil
 	}
-	k.interimTried = now
 	source, err := k.cfg.Source(ctx)
 	if err != nil {
 		return err
@@ -55,7 +54,9 @@ func (k *Keeper) backUpInInterim(ctx context.Context) error {
 	series := k.series(backup.Directory(dir))
 	opt := backup.Options{Dir: filepath.Join(dir, series.Folder, "unfinished"), Random: rand.Reader,
 		Room: room(k.cfg.Data, k.cfg.Spare)}
-	_, _, err = series.Add(ctx, opt, source, false)
+	if _, _, err = series.Add(ctx, opt, source, false); err == nil {
+		k.interimMade = now
+	}
 	return errors.Join(err, series.Prune(ctx, k.cfg.Keep, now))
 }
 
