@@ -94,3 +94,9 @@ func (c *Change) endLifetimes(now state.Moment, limit *int) {
 		}
 	})
 }
+
+// IsOverForGood reports whether something needs no revocation. That its time seems over isn't enough: another node's
+// clock, or a jump that this command doesn't carry, may still let it work.
+func (c *Change) IsOverForGood(revoked state.Millis, ended func(now state.Millis) state.Millis) bool {
+	return revoked != 0 || (!state.IsUpgraded(c) && ended(c.At()) != 0)
+}

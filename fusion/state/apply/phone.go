@@ -103,7 +103,7 @@ func (c *Change) phoneUser(name string) (state.User, error) {
 // enrolmentEnded reports whether a phone is revoked. Expire revokes one whose time is over, since only that command
 // knows all jumps of the clock.
 func (c *Change) enrolmentEnded(p state.EnrolledPhone) bool {
-	return p.Revoked != 0 || (!state.IsUpgraded(c) && p.Ended(c.At()) != 0)
+	return c.IsOverForGood(p.Revoked, p.Ended)
 }
 
 // Sizes of a subscription's fields, in octets.

@@ -113,7 +113,7 @@ func (c *Change) endPhoneInvitation(x state.IDKey) error {
 		return refuse.Missing("invitation_unknown", "there is no such invitation")
 	}
 	c.Target = cmp.Or(i.User, i.Team)
-	if i.Ended(c.AsOf(i.At)) != 0 {
+	if c.IsOverForGood(i.Revoked, i.Ended) {
 		return nil
 	}
 	i.Revoked, i.RevokedBy = c.At(), c.Cmd.By

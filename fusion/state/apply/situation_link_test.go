@@ -32,14 +32,14 @@ func TestASituationLinkIsKnownByItsHashUntilItIsRevokedOrOver(t *testing.T) {
 	if ended(1) != 0 || ended(2) == 0 {
 		t.Error("a link without an end has ended, or the other one has not")
 	}
-	s.do(command.SituationLinkRevoke, state.IDKey{ID: short}) // it has already ended, and doesn't change
+	s.do(command.SituationLinkRevoke, state.IDKey{ID: short}) // by another node's clock it may still work
 	s.do(command.SituationLinkRevoke, state.IDKey{ID: id})
 	s.refused("link_unknown", command.SituationLinkRevoke, state.IDKey{ID: fusion.ID{9}})
 	l := must[state.SituationLink](t)(s.view().SituationLink(secretHash(1)))
 	if l.Revoked == 0 || l.RevokedBy == "" || l.By == "somebody else" {
 		t.Errorf("%+v", l)
 	}
-	if l := must[state.SituationLink](t)(s.view().SituationLink(secretHash(2))); l.Revoked != 0 {
+	if l := must[state.SituationLink](t)(s.view().SituationLink(secretHash(2))); l.Revoked == 0 {
 		t.Errorf("%+v", l)
 	}
 }

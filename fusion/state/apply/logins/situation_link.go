@@ -53,7 +53,7 @@ func trimSituationLinks(c *apply.Change) error {
 	return nil
 }
 
-// revokeSituationLink ends a link for good. If it has already ended, it doesn't change.
+// revokeSituationLink ends a link for good. A second revocation changes nothing.
 func revokeSituationLink(c *apply.Change, x state.IDKey) error {
 	c.Target = x.ID.String()
 	all := kv.List[state.SituationLink](c, table.SituationLink.Key())
@@ -63,7 +63,7 @@ func revokeSituationLink(c *apply.Change, x state.IDKey) error {
 	}
 	l := all[i]
 	c.Target = l.Name
-	if l.Ended(c.AsOf(l.At)) != 0 {
+	if c.IsOverForGood(l.Revoked, l.Ended) {
 		return nil
 	}
 	l.Revoked, l.RevokedBy = c.At(), c.Cmd.By
