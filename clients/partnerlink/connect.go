@@ -7,6 +7,7 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
+	"sync"
 	"time"
 
 	"github.com/gorilla/websocket"
@@ -28,7 +29,10 @@ const (
 	LeaderOnlyHeader = "Guantong-Partner-Leader-Only" // set while the caller looks for a node that has one
 )
 
-const refusedPause = 10 * time.Second
+const (
+	refusedPause = 10 * time.Second
+	leaderPause  = 10 * time.Second // between looks for a leader, while a stand-in has the link
+)
 
 // Accept serves the link of a site whose secret the caller has checked, until it ends. It returns an error only if
 // it hasn't answered the request.
@@ -73,8 +77,13 @@ func (l *Links) dial(ctx context.Context, p state.Partner) {
 	header.Set(LeaderOnlyHeader, "1")
 	conn, address, fault, answering := connect(ctx, p.Dial.Pin, p.Dial.Addresses, header)
 	if conn == nil && fault != "refused" && l.mayStandIn(p.ID) {
-		header.Del(LeaderOnlyHeader)
-		conn, address, _, _ = connect(ctx, p.Dial.Pin, answering, header)
+		anyNode := header.Clone()
+		anyNode.Del(LeaderOnlyHeader)
+		if conn, address, _, _ = connect(ctx, p.Dial.Pin, answering, anyNode); conn != nil {
+			if conn, address = l.serveStandIn(ctx, p, conn, address, header); conn == nil {
+				return
+			}
+		}
 	}
 	if conn != nil {
 		l.serve(ctx, p, conn, address)
@@ -91,6 +100,32 @@ func (l *Links) dial(ctx context.Context, p state.Partner) {
 	if fault == "refused" {
 		jobs.Pause(ctx, refusedPause)
 	}
+}
+
+// serveStandIn serves a link to a stand-in until it ends or the leader answers, and returns the leader's connection
+// if there is one. The stand-in may be only parted from its site, and then misses what the majority does.
+func (l *Links) serveStandIn(
+	ctx context.Context, p state.Partner, conn *websocket.Conn, dialled string, leaderOnly http.Header,
+) (_ *websocket.Conn, address string) {
+	ctx, stop := context.WithCancel(ctx)
+	var serving sync.WaitGroup
+	defer serving.Wait()
+	defer stop()
+	serving.Go(func() {
+		defer stop()
+		l.serve(ctx, p, conn, dialled)
+	})
+	for range jobs.Every(ctx, leaderPause) {
+		latest, found := state.Find(l.deps.Record, (*state.View).Partner, p.ID) // the link may have told new addresses
+		if !found {
+			continue
+		}
+		leader, address, fault, _ := connect(ctx, p.Dial.Pin, latest.Dial.Addresses, leaderOnly)
+		if leader != nil || fault == "refused" { // the stand-in may not know that its site has removed us
+			return leader, address
+		}
+	}
+	return nil, ""
 }
 
 // connect tries each address once. Without a connection it returns the fault, and the addresses that have answered.

@@ -3,7 +3,8 @@
 // The relay trusts and replicates, so partners don't use it. A link is a WebSocket to the inviting site's HTTPS port.
 // The invitation pins that site's key and has a secret, which the first connection binds to the caller's own key.
 // Links exist at the node that leads, or at one that stands in for it without a quorum. The rest of that site may be
-// only parted from it, so a stand-in gets a link only if the leader has none.
+// only parted from it, so a stand-in gets a link only if the leader has none, and the caller goes on looking for the
+// leader.
 //
 // Each second a side sends the parts of its partner.Picture that have changed, as one JSON object in a text frame.
 // Binary frames carry the speech of joint groups, and the inviting site's addresses (see frame.go). Nothing else
