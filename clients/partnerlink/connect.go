@@ -39,6 +39,7 @@ const (
 func (l *Links) Accept(w http.ResponseWriter, r *http.Request, p state.Partner) error {
 	key := r.Header.Get(KeyHeader)
 	hash := sha256.Sum256([]byte(key))
+	standIn := ends{here: l.deps.StandsIn(), there: r.Header.Get(StandInHeader) != ""}
 	age, err := state.Look(l.deps.Record, func(v *state.View) (state.Millis, error) { return v.Age(p.At, l.now()), nil })
 	switch err := cmp.Or(err, p.CheckKey(hash[:], age)); {
 	case p.Kind != state.PartnerSite:
@@ -47,9 +48,9 @@ func (l *Links) Accept(w http.ResponseWriter, r *http.Request, p state.Partner) 
 		return partner.ErrMalformed
 	case err != nil:
 		return err
-	case !l.leads(), l.deps.StandsIn() && r.Header.Get(LeaderOnlyHeader) != "":
+	case !l.leads(), standIn.here && r.Header.Get(LeaderOnlyHeader) != "":
 		return fusion.E(fusion.CutOff, "not_leader", "another node of this site has the links")
-	case r.Header.Get(StandInHeader) != "" && !l.mayStandIn(p.ID):
+	case standIn.there && !l.mayStandIn(p.ID):
 		return fusion.E(fusion.CutOff, "not_leader", "another node of your site has the link")
 	}
 	if p.KeyHash == nil {
@@ -60,7 +61,7 @@ func (l *Links) Accept(w http.ResponseWriter, r *http.Request, p state.Partner) 
 		}
 	}
 	if conn, err := new(websocket.Upgrader).Upgrade(w, r, nil); err == nil { // else Upgrade has answered
-		l.serve(r.Context(), p, conn, "")
+		l.serve(r.Context(), p, conn, "", standIn)
 	}
 	return nil
 }
@@ -86,7 +87,7 @@ func (l *Links) dial(ctx context.Context, p state.Partner) {
 		}
 	}
 	if conn != nil {
-		l.serve(ctx, p, conn, address)
+		l.serve(ctx, p, conn, address, ends{here: standsIn})
 		if standsIn && l.deps.StandsIn() { // with release 0.4 at the other end, it may have displaced our leader's link
 			jobs.Pause(ctx, refusedPause)
 		}
@@ -113,7 +114,7 @@ func (l *Links) serveStandIn(
 	defer stop()
 	serving.Go(func() {
 		defer stop()
-		l.serve(ctx, p, conn, dialled)
+		l.serve(ctx, p, conn, dialled, ends{here: leaderOnly.Get(StandInHeader) != "", there: true})
 	})
 	for range jobs.Every(ctx, leaderPause) {
 		latest, found := state.Find(l.deps.Record, (*state.View).Partner, p.ID) // the link may have told new addresses

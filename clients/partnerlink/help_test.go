@@ -99,7 +99,9 @@ func (s *site) accept(name string, i partnerlink.Invitation) fusion.ID {
 }
 
 // offer discloses our group for speech, and returns the disclosure.
-func (s *site) offer(to, joins fusion.ID) fusion.ID {
+func (s *site) offer(to, joins fusion.ID) fusion.ID { return s.offerGroup(group, to, joins) }
+
+func (s *site) offerGroup(group fusion.Number, to, joins fusion.ID) fusion.ID {
 	d := call[state.Disclosure](s, "POST /disclosures", state.DisclosureScope{Partner: to, Groups: []fusion.Number{group},
 		Kinds: []state.DisclosedKind{state.DisclosedMessages, state.DisclosedSpeech}, Write: true, Joins: joins, Since: 1,
 		Until: state.MillisOf(time.Now().Add(time.Hour))})

@@ -39,7 +39,8 @@ func (l *Links) tellOnce(ctx context.Context, note fusion.ID, from state.Partner
 }
 
 // followJoints tells our groups when the other side joins. After that has left, it withdraws our disclosure: the group
-// believes that it is alone, and what it writes then must not cross later.
+// believes that it is alone, and what it writes then must not cross later. A stand-in's picture doesn't show
+// that its site has left, since it lacks what the majority has joined meanwhile.
 func (k *link) followJoints(ctx context.Context) {
 	ours, theirs := k.ours.Load(), k.theirs.Load()
 	if ours == nil || theirs == nil {
@@ -52,7 +53,7 @@ func (k *link) followJoints(ctx context.Context) {
 	for group, d := range ours.Speech {
 		if joined[group] {
 			k.tellOnce(ctx, joinedNote(d), k.partner, ours.Groups[group], textJoined)
-		} else if k.wasTold(joinedNote(d)) {
+		} else if !k.standIn.there && k.wasTold(joinedNote(d)) {
 			if err := k.deps.Record.Write(ctx, command.DisclosureWithdraw, d.Derive("left"), state.IDKey{ID: d}); err != nil {
 				k.deps.Log.DebugContext(ctx, "a joint group isn't ended yet", "partner", k.partner.Name, "error", err)
 			}

@@ -37,13 +37,18 @@ const (
 var (
 	errReplaced  = errors.New("a new link has replaced it")
 	errNotLeader = errors.New("this node no longer leads")
+	errQuorum    = errors.New("this node has lost or regained its quorum")
 )
+
+// ends says of which of a link's two nodes something holds.
+type ends struct{ here, there bool }
 
 // link is one connection to a partner's site.
 type link struct {
 	*Links
 	partner state.Partner
 	dialled string // the address, if we have called
+	standIn ends   // as when the link was made
 	conn    *websocket.Conn
 	stop    context.CancelCauseFunc
 
@@ -62,10 +67,10 @@ type link struct {
 }
 
 // serve runs a link until it fails or ctx ends.
-func (l *Links) serve(ctx context.Context, p state.Partner, conn *websocket.Conn, dialled string) {
+func (l *Links) serve(ctx context.Context, p state.Partner, conn *websocket.Conn, dialled string, standIn ends) {
 	ctx, stop := context.WithCancelCause(ctx)
 	k := &link{Links: l, partner: p, conn: conn, stop: stop, pictures: make(chan []byte), dialled: dialled,
-		moves:    rate.NewLimiter(rate.Every(time.Minute), movesBurst),
+		moves: rate.NewLimiter(rate.Every(time.Minute), movesBurst), standIn: standIn,
 		outgoing: make(chan frame, speechQueue), incoming: make(chan frame, 16), floorNews: make(chan floorNews, 256),
 		changed: make(chan struct{}, 1), notes: make(chan partner.Text, 16), readEnded: make(chan struct{})}
 	l.add(k)
@@ -117,6 +122,9 @@ func (k *link) show(ctx context.Context) error {
 		sight, err := k.deps.Gate.See(k.partner.ID)
 		if err != nil {
 			return err
+		}
+		if k.deps.StandsIn() != k.standIn.here {
+			return errQuorum // only a new link tells the other side how far to trust our picture
 		}
 		k.ours.Store(&sight)
 		jobs.Poke(k.changed)
