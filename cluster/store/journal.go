@@ -138,15 +138,18 @@ func appendChange(to, key, value []byte, deleted bool) []byte {
 // records replays the journal.
 func (j *journal) records() (map[string][]byte, error) {
 	records := make(map[string][]byte)
-	_, err := j.scan(func(seq uint64, content []byte) (err error) {
-		if j.aead != nil {
-			if content, err = j.aead.Open(nil, nil, content, binary.BigEndian.AppendUint64(nil, seq)); err != nil {
-				return err
-			}
-		}
-		return applyChanges(bytes.NewBuffer(content), records)
-	})
+	_, err := j.scan(func(seq uint64, content []byte) error { return j.apply(seq, content, records) })
 	return records, err
+}
+
+// apply replays the content of one frame.
+func (j *journal) apply(seq uint64, content []byte, records map[string][]byte) (err error) {
+	if j.aead != nil {
+		if content, err = j.aead.Open(nil, nil, content, binary.BigEndian.AppendUint64(nil, seq)); err != nil {
+			return err
+		}
+	}
+	return applyChanges(bytes.NewBuffer(content), records)
 }
 
 func applyChanges(in *bytes.Buffer, records map[string][]byte) error {

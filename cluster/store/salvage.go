@@ -19,26 +19,44 @@ func (s *Store) salvage() error {
 		return err
 	}
 	cause := s.Verify()
+	if cause != nil && !errors.Is(cause, ErrDamaged) {
+		return cause
+	}
 	if cause == nil && end.seq > d.seq {
 		cause = fmt.Errorf("%w: its last %d transactions are gone", ErrDamaged, end.seq-d.seq)
 	}
-	if cause == nil {
-		return s.resumeJournal(end)
-	}
-	if !errors.Is(cause, ErrDamaged) {
-		return cause
-	}
-	each, report := d.eachReadable, s.options.OnLoss
-	if end.usable && !end.lacksAcknowledged(d.seq) {
-		if records, err := s.journal.records(); err == nil {
-			if each = eachOf(records); !end.broken {
-				report = s.reportRepair
-			}
+	var records map[string][]byte
+	last, lost := d.seq, cause != nil
+	if lost && end.usable && !end.lacksAcknowledged(d.seq) {
+		if replayed, err := s.journal.records(); err == nil {
+			records, last, lost = replayed, end.seq, false
 		}
 	}
-	report(cause)
+	rest, err := s.journal.searchRest(end, last)
+	if err != nil {
+		return err
+	}
+	if cause == nil {
+		if len(rest.frames) == 0 && !rest.lost {
+			return s.resumeJournal(end)
+		}
+		cause = fmt.Errorf("%w: its transactions after %d are gone, and its journal is damaged", ErrDamaged, last)
+	}
+	if records == nil {
+		if records, err = d.readableRecords(); err != nil {
+			return err
+		}
+	}
+	for _, f := range rest.frames { // also behind a gap, because each may be a call for help
+		lost = s.journal.apply(f.seq, f.content, records) != nil || lost
+	}
+	if lost || rest.lost {
+		s.options.OnLoss(cause)
+	} else {
+		s.reportRepair(cause)
+	}
 	var saved bytes.Buffer
-	if err := writeSaved(&saved, each); err != nil {
+	if err := writeSaved(&saved, eachOf(records)); err != nil {
 		return err
 	}
 	return s.load(&saved)
@@ -58,16 +76,19 @@ func eachOf(records map[string][]byte) func(visit func(key, value []byte) error)
 	}
 }
 
-// eachReadable visits the records from both ends up to the damage, so some come twice. Badger checks each block, so
-// none is altered.
-func (d *database) eachReadable(visit func(key, value []byte) error) error {
+// readableRecords reads from both ends up to the damage. Badger checks each block, so no record is altered.
+func (d *database) readableRecords() (map[string][]byte, error) {
 	txn := d.badger.NewTransaction(false)
 	defer txn.Discard()
+	records := make(map[string][]byte)
 	read := func(reverse bool) error {
 		defer func() { _ = recover() }() // badger may panic at the bad block
-		return eachRecord(txn, reverse, visit)
+		return eachRecord(txn, reverse, func(key, value []byte) error {
+			records[string(key)] = bytes.Clone(value)
+			return nil
+		})
 	}
-	return errors.Join(read(false), read(true))
+	return records, errors.Join(read(false), read(true))
 }
 
 func (s *Store) reportRepair(cause error) {

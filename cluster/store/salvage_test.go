@@ -182,3 +182,75 @@ func TestAWriteThatAPowerCutHasTornIsNoDamage(t *testing.T) {
 		t.Error(c.repair)
 	}
 }
+
+func TestTransactionsBehindTheJournalsDamageAreKeptAndAGapIsTold(t *testing.T) {
+	for _, key := range [][]byte{nil, bytes.Repeat([]byte{7}, 32)} {
+		c := newOnlyCopy(t, key)
+		s := mustOpen(t, c.Options)
+		starts := []int64{int64(len(journalMagic))} // of each frame; 0 has the first records
+		var logged int                              // how much of badger's log 10 transactions fill
+		log := filesOfKind(c.Dir, "*.mem")[0]
+		for i := range 20 {
+			starts = append(starts, s.journal.size)
+			if err := addPeople(s, 10*i, 10*i+10, 100); err != nil {
+				t.Fatal(err)
+			}
+			if i == 9 {
+				data, _ := os.ReadFile(filepath.Join(c.Dir, log))
+				logged = len(bytes.TrimRight(data, "\x00"))
+			}
+		}
+		for _, test := range []struct {
+			bad  []int
+			want int
+		}{
+			{[]int{0}, 200}, {[]int{5}, 200}, {[]int{10}, 200}, {[]int{11}, 190}, {[]int{15}, 190},
+			{[]int{5, 15}, 190}, {[]int{5, 20}, 190}, {[]int{11, 12, 13, 14, 15, 16, 17, 18, 19, 20}, 100},
+		} {
+			t.Run(fmt.Sprint("encrypted ", key != nil, " frames ", test.bad), func(t *testing.T) {
+				left := c.afterKill(t)
+				overwrite(t, filepath.Join(left.Dir, log), func(data []byte) []byte {
+					data[logged+100] ^= 1
+					return data
+				})
+				overwrite(t, left.Dir+journalSuffix, func(data []byte) []byte {
+					for _, frame := range test.bad {
+						data[starts[frame]+6] ^= 1 // its length no longer leads to the next frame
+					}
+					return data
+				})
+				s := mustOpen(t, left.Options)
+				n, err := countPeople(s, false, 100)
+				err, whole := errors.Join(err, s.Close()), test.want == 200
+				if err != nil || n != test.want || (left.loss == nil) != whole || (left.repair != nil) != whole {
+					t.Fatalf("%d people, loss %v, repair %v, error %v", n, left.loss, left.repair, err)
+				}
+				left.loss = nil
+				left.wantPeople(t, test.want)
+			})
+		}
+	}
+}
+
+func TestAPartOfNewerFirstRecordsIsNotTakenForATransaction(t *testing.T) {
+	j := &journal{path: filepath.Join(t.TempDir(), "journal")}
+	if err := os.WriteFile(j.path, append([]byte("damage"), j.frame(11, nil)...), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if rest, err := j.searchRest(journalEnd{broken: true}, 10); err != nil || !rest.lost {
+		t.Errorf("%+v, %v", rest, err)
+	}
+}
+
+func TestDamageThatLooksLikeManyLongFramesIsSearchedQuickly(t *testing.T) {
+	j := &journal{path: filepath.Join(t.TempDir(), "journal")}
+	headers := bytes.Repeat([]byte{0, 0x80, 0, 0}, 1<<17) // summing 8 MB for each would read a terabyte
+	if err := os.WriteFile(j.path, append(headers, j.frame(11, make([]byte, 8<<20))...), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	start := time.Now()
+	rest, err := j.searchRest(journalEnd{usable: true, seq: 5, broken: true}, 10)
+	if took := time.Since(start); err != nil || len(rest.frames) != 1 || rest.lost || took > 20*time.Second {
+		t.Errorf("%d frames, lost %t, in %v, error %v", len(rest.frames), rest.lost, took, err)
+	}
+}
