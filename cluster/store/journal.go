@@ -201,7 +201,7 @@ func (j *journal) add(seq uint64, changes []change) error {
 	return j.file.Sync()
 }
 
-// renew replaces the file by the records that each visits. It changes nothing if they can't be read or room fails.
+// renew replaces the file by the records that each visits. It changes nothing if they can't be read or written.
 func (j *journal) renew(seq uint64, each func(visit func(key, value []byte) error) error, room func(int) error) error {
 	j.postponeRenewal()
 	file, content := []byte(journalMagic), []byte(nil)
@@ -212,10 +212,15 @@ func (j *journal) renew(seq uint64, each func(visit func(key, value []byte) erro
 		return nil
 	})
 	file = append(file, j.frame(seq, content)...)
-	if err := errors.Join(err, room(len(file))); err != nil {
+	// The name is fixed, so that a copy which a power cut has left doesn't keep deleted records for ever.
+	next := j.path + buildingSuffix
+	if err := errors.Join(err, os.RemoveAll(next), room(len(file))); err != nil {
 		return err
 	}
-	if err = osdir.WriteFile(j.path, file); err == nil {
+	if err := errors.Join(os.WriteFile(next, file, 0o600), syncFile(next)); err != nil {
+		return errors.Join(err, os.RemoveAll(next))
+	}
+	if err = errors.Join(os.Rename(next, j.path), osdir.Sync(filepath.Dir(j.path))); err == nil {
 		err = j.resume(int64(len(file)))
 	}
 	if err != nil {

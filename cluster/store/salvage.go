@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"time"
 )
 
 // No log can replay a store with Options.OnLoss, and badger drops the rest of its own damaged log in silence. So each
@@ -97,12 +98,16 @@ func (s *Store) reportRepair(cause error) {
 	}
 }
 
-// resumeJournal goes on with the journal of a good database, or replaces one that is behind or damaged. Release 0.4
-// leaves it behind, since it doesn't know the file. The caller holds mu.
+// resumeJournal writes the journal of a good database anew. Release 0.4 leaves it behind, since it doesn't know the
+// file. The caller holds mu.
 func (s *Store) resumeJournal(end journalEnd) error {
 	last := s.current.seq
 	if end.usable && end.seq == last {
-		return s.journal.resume(end.offset)
+		if err := s.journal.resume(end.offset); err != nil { // it goes on if there is no room for a new one
+			return err
+		}
+		s.renewJournal() // a terminal that is often switched off would reach no other renewal
+		return nil
 	}
 	if end.broken && (!end.usable || end.lacksAcknowledged(last)) {
 		s.reportRepair(fmt.Errorf("%w: %s", ErrDamaged, s.journal.path))
@@ -144,6 +149,22 @@ func (s *Store) renewJournal() {
 	reading := s.Snapshot()
 	defer reading.Close()
 	s.warnOfJournal(s.journal.renew(s.current.seq, reading.eachVerified, s.checkRoomFor))
+	if s.renewTimer == nil {
+		s.renewTimer = time.AfterFunc(renewEvery, s.renewOldJournal)
+	} else {
+		s.renewTimer.Reset(renewEvery)
+	}
+}
+
+// renewEvery limits how long deleted records stay in a journal that grows slowly.
+const renewEvery = 24 * time.Hour
+
+func (s *Store) renewOldJournal() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.closed {
+		s.renewJournal()
+	}
 }
 
 // addToJournal follows a commit. The caller holds mu.

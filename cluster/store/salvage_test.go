@@ -254,3 +254,32 @@ func TestDamageThatLooksLikeManyLongFramesIsSearchedQuickly(t *testing.T) {
 		t.Errorf("%d frames, lost %t, in %v, error %v", len(rest.frames), rest.lost, took, err)
 	}
 }
+
+func TestDeletedRecordsLeaveTheJournalAtAStartAndAfterADay(t *testing.T) {
+	c := newOnlyCopy(t, nil)
+	has := func(person int) bool {
+		data, err := os.ReadFile(c.Dir + journalSuffix)
+		return err != nil || bytes.Contains(data, personValue(person, 100))
+	}
+	s, halfWritten := mustOpen(t, c.Options), c.Dir+journalSuffix+buildingSuffix
+	err := errors.Join(addPeople(s, 0, 200, 100), deletePerson(s, 1), s.Close(), os.WriteFile(halfWritten, nil, 0o600))
+	if err != nil {
+		t.Fatal(err)
+	}
+	s = mustOpen(t, c.Options)
+	if _, err := os.Stat(halfWritten); err == nil || has(1) || !has(2) {
+		t.Fatalf("after a start: half-written copy %t, deleted record %t, other record %t", err == nil, has(1), has(2))
+	}
+	for _, person := range []int{2, 3} {
+		err := deletePerson(s, person)
+		s.mu.Lock()
+		isDue := s.renewTimer.Reset(0) // the day is over
+		s.mu.Unlock()
+		for end := time.Now().Add(10 * time.Second); has(person) && time.Now().Before(end); {
+			time.Sleep(time.Millisecond)
+		}
+		if err != nil || !isDue || has(person) {
+			t.Fatalf("a renewal was due %t, deleted record %t, error %v", isDue, has(person), err)
+		}
+	}
+}

@@ -53,7 +53,8 @@ type Store struct {
 	mu                 sync.Mutex // held by writers
 	seqAtMemoryRelease uint64     // the last transaction's number when Release last tried to free memory
 	restTimer          *time.Timer
-	journal            *journal // nil without Options.OnLoss
+	renewTimer         *time.Timer // of the journal
+	journal            *journal    // nil without Options.OnLoss
 
 	swapMu  sync.RWMutex
 	current *database // changed only with both mu and swapMu held
@@ -238,6 +239,9 @@ func (s *Store) Close() error {
 	s.closed = true
 	if s.restTimer != nil {
 		s.restTimer.Stop()
+	}
+	if s.renewTimer != nil {
+		s.renewTimer.Stop()
 	}
 	if s.journal != nil {
 		s.journal.close()
