@@ -11,6 +11,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion/nodes/pki"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -50,9 +51,15 @@ func (p Program) enrolCommand(args []string, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	for _, name := range []string{identityFile, "record"} {
-		if _, err := os.Stat(filepath.Join(c.Data, name)); !errors.Is(err, fs.ErrNotExist) {
-			return errors.Join(err, fmt.Errorf("%s is a terminal's already; a credential goes with an empty directory", c.Data))
+	entries, err := os.ReadDir(c.Data)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	for _, e := range entries {
+		// The store would bring the earlier unit's record back from record.journal or record.1.
+		if name := e.Name(); name == identityFile || name == "record" || strings.HasPrefix(name, "record.") {
+			return fmt.Errorf("%s is a terminal's already (it has %s); a credential goes with an empty directory",
+				c.Data, name)
 		}
 	}
 	var random [4]byte
