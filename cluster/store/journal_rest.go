@@ -1,8 +1,8 @@
 package store
 
 import (
+	"bytes"
 	"encoding/binary"
-	"hash/crc32"
 	"os"
 )
 
@@ -26,9 +26,8 @@ func (j *journal) searchRest(end journalEnd, last uint64) (rest journalRest, _ e
 	if err != nil {
 		return rest, err
 	}
-	in := newSummed(data[end.offset:])
-	for at := 0; at < len(in.data); {
-		seq, content, ok := in.frameAt(at)
+	for at := int(end.offset); at < len(data); {
+		seq, content, ok := frameAt(data[at:])
 		if !ok {
 			// The database is written first, so a power cut can only tear a frame that it has.
 			rest.lost = rest.lost || (end.usable && end.seq >= last)
@@ -48,53 +47,14 @@ func (j *journal) searchRest(end journalEnd, last uint64) (rest journalRest, _ e
 	return rest, nil
 }
 
-// summed has the checksums of some prefixes, so that trying a frame at every octet takes linear time.
-type summed struct {
-	data []byte
-	sums []uint32 // of the first 0, sumStep, 2*sumStep, … octets
-}
-
-const sumStep = 256
-
-func newSummed(data []byte) summed {
-	sums := []uint32{0}
-	for at := 0; at+sumStep <= len(data); at += sumStep {
-		sums = append(sums, crc32.Update(sums[at/sumStep], crc32.IEEETable, data[at:at+sumStep]))
-	}
-	return summed{data, sums}
-}
-
-// frameAt is readFrame in a time that doesn't grow with the length that the header claims.
-func (s summed) frameAt(at int) (seq uint64, content []byte, ok bool) {
-	frame := s.data[at:]
-	if len(frame) < frameHeader || int64(binary.BigEndian.Uint32(frame[4:])) > int64(len(frame)-frameHeader) {
+// frameAt reads a frame that may begin here. It sums none whose number no store reaches, which keeps the search fast.
+func frameAt(data []byte) (seq uint64, content []byte, ok bool) {
+	const neverReached = 1 << 32
+	if len(data) < frameHeader {
 		return 0, nil, false
 	}
-	size := frameHeader + int(binary.BigEndian.Uint32(frame[4:]))
-	sum := s.sumTo(at+size) ^ shiftSum(s.sumTo(at+4), size-4)
-	return binary.BigEndian.Uint64(frame[8:]), frame[frameHeader:size], sum == binary.BigEndian.Uint32(frame)
-}
-
-func (s summed) sumTo(end int) uint32 {
-	return crc32.Update(s.sums[end/sumStep], crc32.IEEETable, s.data[end-end%sumStep:end])
-}
-
-// shiftSum returns what a prefix's checksum adds to the checksum so many octets later, as in zlib's crc32_combine.
-func shiftSum(sum uint32, octets int) uint32 {
-	const oneOctet = 1 << (31 - 8) // x⁸, since the highest bit is x⁰
-	for power := uint32(oneOctet); octets > 0; octets, power = octets/2, multiplySums(power, power) {
-		if octets%2 == 1 {
-			sum = multiplySums(sum, power)
-		}
+	if seq = binary.BigEndian.Uint64(data[8:]); seq >= neverReached && seq != unfinished {
+		return 0, nil, false
 	}
-	return sum
-}
-
-// multiplySums multiplies two polynomials modulo that of the checksum.
-func multiplySums(a, b uint32) (product uint32) {
-	for ; a != 0; a <<= 1 {
-		product ^= b * (a >> 31)
-		b = b>>1 ^ crc32.IEEE*(b&1)
-	}
-	return product
+	return readFrame(bytes.NewReader(data), int64(len(data)))
 }
