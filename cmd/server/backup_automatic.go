@@ -18,7 +18,7 @@ type backups struct {
 	nodes   *siteNodes
 	storage *storage
 
-	keys     backupKeys
+	keys     *backupKeys
 	schedule *schedule.Keeper
 }
 
@@ -50,7 +50,7 @@ func (s *backups) problems() []problem.Problem {
 	if s.rehearsal {
 		return nil
 	}
-	list := s.schedule.Problems()
+	list := append(s.schedule.Problems(), s.keys.problems()...)
 	if s.cfg.Backup.Every != 0 && s.hasAllOnOneDisk() { // the place of backups by hand isn't known
 		list = append(list, backupLocal.Of(""))
 	}

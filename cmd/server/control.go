@@ -150,6 +150,7 @@ func (s *server) openControl(ctx context.Context) error {
 			"reload":  s.equipment.answerReload,
 			"unknown": s.people.unknownNumbers,
 			"backups": afterName(s.backups.answerBackups),
+			"key":     s.backups.answerKey,
 			"upgrade": afterName(s.upgrade.answerUpgrade),
 			"site":    afterName(s.enrolment.answerSite),
 			"ca":      afterName(s.console.limitCA),

@@ -76,7 +76,7 @@ func (s *siteNodes) openNodePort(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	p.knownKeys = member.LoadKnownKeys(filepath.Join(s.cfg.Data, "known-nodes"))
+	p.knownKeys = member.LoadKnownKeys(filepath.Join(s.cfg.Data, datadir.KnownNodesFile))
 	p.mux, err = mux.Open(ctx, mux.Config{
 		Listen: s.cfg.Nodes.Listen, Self: p.self, Certificate: p.cert, Roots: s.data.Authority.Pool(), Admit: p.admit,
 		Log: s.log, Refused: s.auditRefusedCaller, MetNewer: p.noteRecovery, Now: s.data.Authority.Now,

@@ -57,7 +57,8 @@ func (d *Dir) SaveBackupKey(key []byte) error {
 	return nil
 }
 
-// HandOutBackupKey shows the key that a restore needs, and makes it if there is none. The server may be running.
+// HandOutBackupKey shows the key that a restore needs, and makes it if there is none.
+// Where other nodes may have one, use controlapi.HandOutBackupKey.
 func (d *Dir) HandOutBackupKey(out io.Writer) error {
 	if name := d.operatorsBackupKey(); name != "" {
 		_, err := fmt.Fprintf(out, "Backups are encrypted with the key of %s. Keep a copy away from this server.\n"+
@@ -87,6 +88,12 @@ func (d *Dir) HandOutBackupKey(out io.Writer) error {
 func (d *Dir) LacksBackupKey() bool {
 	key, err := d.BackupKey()
 	return key == nil && err == nil && d.operatorsBackupKey() == ""
+}
+
+// WouldMakeBackupKey reports whether HandOutBackupKey would make a key, since this node's is missing or damaged.
+func (d *Dir) WouldMakeBackupKey() bool {
+	_, err := d.BackupKey()
+	return d.LacksBackupKey() || errors.Is(err, errBackupKeyDamaged) && d.operatorsBackupKey() == ""
 }
 
 // operatorsBackupKey names the setting whose key encrypts this node's backups instead of the site's key, if any.

@@ -24,6 +24,15 @@ func (d *Dir) HasJoined() bool {
 	return err == nil
 }
 
+// KnownNodesFile lists the keys of the nodes that this one has met.
+const KnownNodesFile = "known-nodes"
+
+// HasMetNodes reports whether this node's site has, or once had, other nodes. It needs no open record.
+func (d *Dir) HasMetNodes() bool {
+	_, err := os.Stat(filepath.Join(d.Config.Data, KnownNodesFile))
+	return err == nil || d.HasJoined()
+}
+
 // Join joins this node to a site, once. A later start with the same invitation finds that it has joined
 // already.
 func (d *Dir) Join(ctx context.Context, invitation string) error {

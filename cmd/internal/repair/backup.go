@@ -45,18 +45,18 @@ func BackupCommand() cmdline.Command {
 			Name: "key", Summary: "Show the key that encrypts backups, to be written down.",
 			Details: "A site without one gets it now. From then on, a restore from another disk needs it.",
 			Example: "guantong backup key",
-			Run: cmdline.Configured(func(_ context.Context, c config.Config, call cmdline.Call) error {
-				return showBackupKey(datadir.New(c, nil), call.Out)
+			Run: cmdline.Configured(func(ctx context.Context, c config.Config, call cmdline.Call) error {
+				return showBackupKey(ctx, datadir.New(c, nil), call.Out)
 			}),
 		}},
 	}
 }
 
-func showBackupKey(d *datadir.Dir, out io.Writer) error {
+func showBackupKey(ctx context.Context, d *datadir.Dir, out io.Writer) error {
 	if _, err := os.Stat(d.KeyFile("ca.pem")); err != nil {
 		return fmt.Errorf("no site in %s: %w", d.Config.Data, err)
 	}
-	return d.HandOutBackupKey(out)
+	return controlapi.HandOutBackupKey(ctx, d, out)
 }
 
 // automatic returns the action of "backup status" or "backup now".

@@ -117,6 +117,43 @@ func TestBackupsThatLeaveAnyNodesDiskOpenOnlyWithTheKeyFromSetUp(t *testing.T) {
 	}
 }
 
+func TestANodeMakesNoSecondBackupKeyUnlessItIsAloneAndThenThatIsTold(t *testing.T) {
+	t.Parallel()
+	r := sitetest.New(t)
+	first := r.StartFirstNode()
+	second := r.Join("node-2")
+	keyAt := func(n *sitetest.Node) string { return shownKey.FindString(r.Command(n, "backup", "key")) }
+	loseKey := func(n *sitetest.Node) {
+		if err := os.RemoveAll(filepath.Join(n.Data(), "keys", "backup.key")); err != nil {
+			t.Fatal(err)
+		}
+	}
+	paper := keyAt(first)
+	second.Kill()
+	loseKey(second)
+	r.MustFail(second, "backup", "key") // it can't ask
+	r.Start(second)
+	if keyAt(second) != paper {
+		t.Fatal("a node that returns has made a second key")
+	}
+
+	second.Kill()
+	first.Kill()
+	loseKey(first)
+	r.Start(first)
+	out := r.Command(first, "backup", "key")
+	if made := shownKey.FindString(out); made == "" || made == paper || !strings.Contains(out, "No answer from node-2") {
+		t.Fatal("the last node:", out)
+	}
+	r.Start(second)
+	r.Until(time.Minute, "the problem", func() bool { return r.DoctorNames(first, "node-1 ≠ node-2") })
+	loseKey(first)
+	r.Until(time.Minute, "its end", func() bool { return !r.DoctorNames(first, "backup_keys_differ") })
+	if keyAt(first) != paper {
+		t.Error("the keys still differ")
+	}
+}
+
 func TestReplacingTheCAHandsOutANewBackupKey(t *testing.T) {
 	t.Parallel()
 	r := sitetest.New(t)

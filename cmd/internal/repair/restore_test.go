@@ -131,7 +131,7 @@ func TestConfirmingAnUpgradeHandsTheFirstBackupKeyToAPersonButNotToAScript(t *te
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { _ = errors.Join(r.Close(), w.Close()) })
-		err = handOutFirstBackupKey(d.Config, w)
+		err = handOutFirstBackupKey(t.Context(), d.Config, w)
 		_, _ = io.WriteString(w, "\x00")
 		out, _ := bufio.NewReader(r).ReadString(0)
 		if err != nil || strings.Contains(out, "Write it down") != c.shown || d.LacksBackupKey() != c.lacked {

@@ -34,7 +34,7 @@ func UpgradeCommand() cmdline.Command {
 		Name: "confirm", Summary: "Make a backup, and finish the upgrade.", Example: "guantong upgrade confirm",
 		Flags: []cmdline.Flag{cmdline.Bool(&force, "force", "confirm without making a backup")},
 		Run: cmdline.AtServer(func(ctx context.Context, c config.Config, call cmdline.Call) error {
-			if err := handOutFirstBackupKey(c, call.Out); err != nil {
+			if err := handOutFirstBackupKey(ctx, c, call.Out); err != nil {
 				return err
 			}
 			if force {
@@ -52,9 +52,9 @@ func UpgradeCommand() cmdline.Command {
 
 // handOutFirstBackupKey does for an upgraded site what set-up does for a new one. A script gets no key: it would
 // drop it, and nobody could open the backups after the server's loss.
-func handOutFirstBackupKey(c config.Config, out io.Writer) error {
+func handOutFirstBackupKey(ctx context.Context, c config.Config, out io.Writer) error {
 	if d := datadir.New(c, nil); language.IsTerminal(out) && d.LacksBackupKey() {
-		return showBackupKey(d, out)
+		return showBackupKey(ctx, d, out)
 	}
 	return nil
 }

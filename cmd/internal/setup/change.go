@@ -42,7 +42,7 @@ func (u *session) changeSite(ctx context.Context, c config.Config, draft configD
 	}
 	d := datadir.New(c, nil)
 	if u.backup != "" || u.endTrial {
-		if err := d.HandOutBackupKey(u.out); err != nil {
+		if err := controlapi.HandOutBackupKey(ctx, d, u.out); err != nil {
 			return err
 		}
 	}
