@@ -205,6 +205,12 @@ func WriteEarlier(dir string, voters []string, log []command.Command, applied in
 	return errors.Join(err, n.EditState(withoutOrderIndexes), closeAll())
 }
 
+// HoldMigration makes the node lead without migrating, as an earlier release does.
+func (n *Node) HoldMigration() (release func()) {
+	n.upkeep.migrating <- struct{}{}
+	return func() { <-n.upkeep.migrating }
+}
+
 // MigrateOneStep leaves a stopped lone node's folder as if it were killed after the migration's first step.
 func MigrateOneStep(dir string) (migrated bool, err error) {
 	n, closeAll, err := openOffline(Config{Dir: dir, Reserve: 1 << 20, WriteDeadline: time.Minute})

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"time"
 
 	"github.com/guantong-net/guantong/cluster/provisional"
 	"github.com/guantong-net/guantong/fusion"
@@ -72,6 +73,19 @@ func (n *Node) migrateProvisional(record *provisional.Record) {
 // isFromEarlierRelease reports whether the state is that of a release before the previous one.
 func (f *fsm) isFromEarlierRelease() bool {
 	return !f.migrated.Load() && f.version.Load() >= firstReleasedVersion
+}
+
+// migrationGrace is how long a new leader may take for the migration's first step, which raises the version.
+const migrationGrace = 5 * time.Second
+
+// hasEarlierLeader reports whether another node leads and begins no migration, so that it must be an earlier release.
+func (n *Node) hasEarlierLeader() bool {
+	if !n.fsm.isFromEarlierRelease() || n.fsm.version.Load() >= state.PreviousVersion {
+		return false
+	}
+	// A node that still fetches or loads a snapshot can't tell what the leader has done.
+	follows := n.Leader() != "" && !n.Leads() && n.raft.CommitIndex() > 0 && !n.restoring.Load()
+	return follows && n.tenure.age() > migrationGrace
 }
 
 // dropEarlierLog replaces the log by a snapshot while an upgrade is unconfirmed. That log may begin with entries of

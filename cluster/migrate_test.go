@@ -188,3 +188,44 @@ func TestANodeWithEarlierDataAndNoQuorumTakesAnAlertAndShowsItsOrder(t *testing.
 		}
 	})
 }
+
+func TestANodeWhoseLeaderDoesNotMigrateHasAFault(t *testing.T) {
+	dir := t.TempDir()
+	bubble.Test(t, func(t *testing.T) {
+		l, w := newEarlierLog(t, threeNodes...), newTestNetwork()
+		w.configure = unconfirmed
+		var nodes []*cluster.Node
+		var releases []func()
+		for i, id := range threeNodes {
+			l.write(filepath.Join(dir, id), 0)
+			nodes = append(nodes, w.open(t, dir, i+1))
+			w.isolate(id, true)
+			releases = append(releases, nodes[i].HoldMigration())
+		}
+		defer runAll(t, nodes)()
+		wantFaults := func(after time.Duration, want int) {
+			t.Helper()
+			time.Sleep(after) // in the bubble's time
+			got := 0
+			for _, n := range nodes {
+				if n.Status().Fault == cluster.EarlierLeaderFault {
+					got++
+				}
+			}
+			if got != want {
+				t.Errorf("%d nodes have the fault, want %d", got, want)
+			}
+		}
+		wantFaults(10*time.Second, 0) // nobody leads
+		for _, id := range threeNodes {
+			w.isolate(id, false)
+		}
+		eventually(t, "a leader", func() bool { return nodes[0].Leader() != "" })
+		wantFaults(2*time.Second, 0)
+		wantFaults(10*time.Second, 2)
+		for _, release := range releases {
+			release()
+		}
+		wantFaults(10*time.Second, 0)
+	})
+}

@@ -30,9 +30,10 @@ const retryEvery = 25 * time.Millisecond
 
 // tenure is the period of one leader. Its context ends at the next change of leader.
 type tenure struct {
-	mu  sync.Mutex
-	ctx context.Context
-	end context.CancelFunc
+	mu    sync.Mutex
+	ctx   context.Context
+	end   context.CancelFunc
+	began time.Time
 }
 
 func (t *tenure) next() {
@@ -42,6 +43,13 @@ func (t *tenure) next() {
 		t.end()
 	}
 	t.ctx, t.end = context.WithCancel(context.Background())
+	t.began = time.Now()
+}
+
+func (t *tenure) age() time.Duration {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return time.Since(t.began)
 }
 
 func (t *tenure) current() context.Context {

@@ -4,9 +4,10 @@ import (
 	"context"
 	"time"
 
+	"github.com/hashicorp/raft"
+
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/jobs"
-	"github.com/hashicorp/raft"
 )
 
 // Status is what a node reports about itself.
@@ -52,6 +53,9 @@ func (n *Node) Leader() string {
 // NoLeaderFault is Status.Fault of a node that lacks only a leader.
 const NoLeaderFault = "cut_off: no_leader"
 
+// EarlierLeaderFault is Status.Fault of a node whose leader is too old to store what this node proposes.
+const EarlierLeaderFault = "leader_too_old: stop all servers of the site, and install the new program on each"
+
 // Leads reports whether this node leads.
 func (n *Node) Leads() bool { return n.raft.State() == raft.Leader }
 
@@ -81,6 +85,8 @@ func (n *Node) Status() Status {
 	s.DiskFull = n.diskFullErr != nil || critical
 	if err := n.checkServing(); err != nil {
 		s.Fault = err.Error()
+	} else if n.hasEarlierLeader() {
+		s.Fault = EarlierLeaderFault
 	} else if err := n.guard.Check(0); err != nil { // the disk is down to its reserve
 		s.Fault = err.Error()
 	} else if n.isCopy() {

@@ -107,7 +107,7 @@ func NodeState(n wire.NodeState) problem.Phrase {
 func CausesFirst(list []problem.Problem) []problem.Problem {
 	explains := map[string][]string{
 		"clock_off": {"clock_untrusted"}, "address_changed": {"no_quorum"},
-		"node_copied": {"no_quorum", "node_unfit"},
+		"node_copied": {"no_quorum", "node_unfit"}, "leader_too_old": {"node_unfit"},
 	}
 	var vague []string
 	causes, rest := []problem.Problem{}, []problem.Problem{}

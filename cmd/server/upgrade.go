@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/guantong-net/guantong/cluster"
 	"github.com/guantong-net/guantong/cmd/internal/datadir"
 	"github.com/guantong-net/guantong/cmd/internal/repair"
 	"github.com/guantong-net/guantong/fusion/duty/problem"
@@ -92,8 +93,23 @@ var upgradeWaits = problem.Kind{Name: "upgrade_waits",
 	Do: problem.Say("试用正常后运行 guantong upgrade confirm；进度和撤销办法见 guantong upgrade status。",
 		"If all works, run guantong upgrade confirm. guantong upgrade status shows the progress and the way back.")}
 
+var leaderTooOld = problem.Kind{Name: "leader_too_old", Urgent: true,
+	What: problem.Say("主节点 {0} 的程序太旧，不能与已升级的节点一起运行",
+		"The leading node {0} is too old to work with the upgraded ones"),
+	Why: problem.Say("在已升级的服务器上发出的消息和指令可能存不下来。",
+		"Messages and orders that are given at an upgraded server may not be stored."),
+	Do: problem.Say("停止本站全部服务器，逐台装好新程序后再启动，见手册 upgrade.md。",
+		"Stop all servers of the site, install the new program on each, and start them: see upgrade.md.")}
+
 func (s *upgrade) problems() []problem.Problem {
-	if from := s.data.SiteVersion(); datadir.IsOldVersion(from) {
+	return upgradeProblems(s.node.Status(), s.data.SiteVersion())
+}
+
+func upgradeProblems(st cluster.Status, from uint32) []problem.Problem {
+	if st.Fault == cluster.EarlierLeaderFault {
+		return []problem.Problem{leaderTooOld.Of(st.Leader)}
+	}
+	if datadir.IsOldVersion(from) {
 		return []problem.Problem{upgradeWaits.Of(repair.ReleaseAt(from).Number)}
 	}
 	return nil

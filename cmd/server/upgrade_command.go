@@ -32,7 +32,7 @@ func (s *upgrade) answerUpgrade(ctx context.Context, words []string) (string, er
 			return "", err
 		}
 	}
-	return language.Lines(s.describeUpgrade(), words[1]), nil
+	return language.Lines(s.describeUpgrade(s.data.SiteVersion()), words[1]), nil
 }
 
 // confirm carries out an operator's confirmation, which also overrides an undo at this node.
@@ -113,8 +113,13 @@ func (s *upgrade) knownAt(node string) uint32 {
 	return p.Knows
 }
 
-func (s *upgrade) describeUpgrade() []problem.Phrase {
-	from := s.data.SiteVersion()
+func (s *upgrade) describeUpgrade(from uint32) []problem.Phrase {
+	if from < state.PreviousVersion {
+		return []problem.Phrase{problem.Say("升级未完成：数据尚未转换。如果还有服务器在运行旧程序，\n"+
+			"请停止本站全部服务器，逐台装好新程序后再启动。",
+			"Not finished: the data isn't converted yet. If a server still runs the old program,\n"+
+				"stop all servers of the site, install the new program on each, and start them.")}
+	}
 	if from > state.ClusterVersion {
 		return []problem.Phrase{problem.Say("本节点的程序比本站旧，请升级。",
 			"This node is older than its site: upgrade it.")}

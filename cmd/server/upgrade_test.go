@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/guantong-net/guantong/cluster"
 	"github.com/guantong-net/guantong/cmd/internal/language"
 	"github.com/guantong-net/guantong/cmd/internal/repair"
 	build "github.com/guantong-net/guantong/cmd/internal/version"
@@ -102,6 +103,17 @@ func TestRepairsOfAStoppedNodeLeaveAnUpgradeUnconfirmed(t *testing.T) {
 	}
 }
 
+func TestTheOperatorIsToldToStopASiteThatAnEarlierReleaseLeads(t *testing.T) {
+	const earlier = state.PreviousVersion - 1
+	list := upgradeProblems(cluster.Status{Leader: "node-3", Fault: cluster.EarlierLeaderFault}, earlier)
+	if len(list) != 1 || list[0].Kind != "leader_too_old" || !list[0].Urgent {
+		t.Errorf("problems: %+v", list)
+	}
+	if out := language.Lines(new(upgrade).describeUpgrade(earlier), "en"); !strings.Contains(out, "stop all servers") {
+		t.Error(out)
+	}
+}
+
 func TestEachReleaseHasUpgradeNotesAndAWayBack(t *testing.T) {
 	page, err := os.ReadFile("../guantong/CHANGELOG.md")
 	if err != nil {
@@ -124,7 +136,7 @@ func TestEachReleaseHasUpgradeNotesAndAWayBack(t *testing.T) {
 
 func TestTheStatusOfAnUpgradeNamesReleasesAndTheirChanges(t *testing.T) {
 	t.Parallel()
-	text := language.Lines(openUpgradedServer(t).upgrade.describeUpgrade(), "en")
+	text := language.Lines(openUpgradedServer(t).upgrade.describeUpgrade(state.PreviousVersion), "en")
 	for _, want := range []string{"from 0.4 to", "CHANGELOG.md", "0.5: ", "write the key down"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%q is missing in:\n%s", want, text)
