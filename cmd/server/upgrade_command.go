@@ -91,7 +91,7 @@ func (s *upgrade) awaitNewVersion(ctx context.Context) error {
 // checkUpgraded names the nodes that keep an upgrade from finishing. A node that was just upgraded may not have
 // told its cluster version or its build yet, so it counts as old only if both are old.
 func checkUpgraded(nodes []wire.NodeState, version string, knownAt func(node string) uint32) error {
-	var causes []string
+	var causes, unsure []string
 	for _, n := range nodes {
 		switch {
 		case n.Here || n.State == "removed":
@@ -99,18 +99,23 @@ func checkUpgraded(nodes []wire.NodeState, version string, knownAt func(node str
 			causes = append(causes, n.Node+" doesn't answer (start or remove it)")
 		case knownAt(n.Node) < state.ClusterVersion && n.Status != nil && n.Status.Version != version:
 			causes = append(causes, n.Node+" still runs the old program "+n.Status.Version+" (upgrade it)")
+		case knownAt(n.Node) < state.ClusterVersion:
+			unsure = append(unsure, n.Node+" may still run the old program (check it)")
 		}
 	}
 	if len(causes) == 0 {
 		return nil
 	}
+	causes = append(causes, unsure...) // no reason to refuse, but the operator should hear of all at once
 	return fmt.Errorf("not confirmed, because %s. Confirm again afterwards", strings.Join(causes, ", and "))
 }
 
 // knownAt returns the highest cluster version that another node's program knows, or 0 if it hasn't said that.
 func (s *upgrade) knownAt(node string) uint32 {
-	p, _ := s.others.Of(node, upgradeKey)
-	return p.Knows
+	if p, _ := s.others.Of(node, upgradeKey); !p.Undone { // after an undo, the old program may be back already
+		return p.Knows
+	}
+	return 0
 }
 
 func (s *upgrade) describeUpgrade(from uint32) []problem.Phrase {

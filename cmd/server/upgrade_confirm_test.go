@@ -95,7 +95,9 @@ func TestAConfirmationNamesAllOldAndDeadNodes(t *testing.T) {
 		wire.NodeState{Node: "node-2", State: "serving", Status: old},
 		wire.NodeState{Node: "node-3", State: "unreachable", Status: current}), current.Version, knownAt)
 	const want = "node-2 still runs the old program e2173af6 (upgrade it), and node-3 doesn't answer"
-	if err == nil || !strings.Contains(err.Error(), want) {
-		t.Errorf("the operator reads: %v", err)
+	for _, part := range []string{want, "just-started may still run", "no-report may still run"} {
+		if err == nil || !strings.Contains(err.Error(), part) || strings.Contains(err.Error(), "another-build") {
+			t.Errorf("the operator reads: %v", err)
+		}
 	}
 }
