@@ -34,7 +34,7 @@ export const en: typeof zh = {
     left: 'Also try: {list}', untried: '{bearer} (untried)', unanswered: '{bearer} (no answer)', stick: 'a USB stick',
     outdated: 'The links can’t be read. Retrying', cuts_below: '1 cut further down | {n} cuts further down',
     duty_room: 'duty room', dial: 'Dial', dial_who: 'Dial {who}', write: 'Write',
-    more_numbers: 'The site has {n} more numbers, which we were not given',
+    more_numbers: 'We were not given {n} more number of the site | We were not given {n} more numbers of the site',
     edits: '1 edit of a shared group waits | {n} edits of shared groups wait',
     no_number: 'No telephone number is known',
     ask_parent: 'The site above it has its numbers',

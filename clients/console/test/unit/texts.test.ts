@@ -25,12 +25,13 @@ describe('the texts', () => {
   })
   it('has a word for every action of the audit', () => {
     const readGo = (path: string) => readFileSync(join('../..', path), 'utf8')
-    const all = (folder: string) =>
-      readdirSync(`../../${folder}`).filter((f) => f.endsWith('.go') && !f.endsWith('_test.go')).map((f) => readGo(`${folder}/${f}`)).join('\n')
-    const api = ['clients/api', 'clients/account', 'clients/enrolment', 'clients/dutyroom', 'fusion/dispatch', 'fusion/dispatch/calls'].map(all).join('\n')
+    const all = (folder: string, recursive = false) => readdirSync(`../../${folder}`, { recursive, encoding: 'utf8' })
+      .filter((f) => f.endsWith('.go') && !f.endsWith('_test.go')).map((f) => readGo(`${folder}/${f}`)).join('\n')
+    const api = ['clients/api', 'clients/account', 'clients/enrolment', 'clients/dutyroom', 'fusion/dispatch', 'fusion/dispatch/calls']
+      .map((folder) => all(folder)).join('\n')
     // Collect the audited actions from the server's Go source.
     const actions = [
-      ...[...all('fusion/state').matchAll(/(?:\baudit:|trimAction =)\s+"([a-z_.]+)"/g)].map((m) => m[1]),
+      ...[...all('fusion/state', true).matchAll(/(?:\bAudit:|trimAction =)\s+"([a-z_.]+)"/g)].map((m) => m[1]),
       ...[...(api + all('cluster')).matchAll(/\.Action\([&\w.]+(?:\(\w+\))?, "([a-z_.]+)",|Action: "([a-z_.]+)"/g)].map((m) => m[1] ?? m[2]),
       ...[...readGo('clients/api/call.go').matchAll(/^\t\t\{"(\w+)", (?:true|false), /gm)].map((m) => `call.${m[1]}`),
       ...[
