@@ -7,13 +7,13 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/guantong-net/guantong/cmd/internal/config"
 	"github.com/guantong-net/guantong/cmd/internal/controlapi"
 	"github.com/guantong-net/guantong/cmd/internal/datadir"
 	"github.com/guantong-net/guantong/fusion/nodes/gossip"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 func TestABackupKeyIsAwaitedUntilTheOthersHaveAnswered(t *testing.T) {
@@ -34,7 +34,7 @@ func TestABackupKeyIsAwaitedUntilTheOthersHaveAnswered(t *testing.T) {
 		"joining, reached":   {says: key, waits: late, saved: true},
 		"joining, unreached": {says: "{}", waits: bound, err: errStillJoining},
 	} {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			d := datadir.New(config.Config{Data: t.TempDir()}, nil)
 			file := d.KeyFile(datadir.BackupKeyFile)
 			noError(t, os.Mkdir(filepath.Dir(file), 0o700))
