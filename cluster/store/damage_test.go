@@ -191,6 +191,74 @@ func TestDamageUnderAnOpenStoreFailsOnlyTheReadsThatTouchIt(t *testing.T) {
 	}
 }
 
+// Badger reads an index from the mapped file long after it has checked it.
+func TestNoFlippedBitInTheIndexOfAnOpenTableGoesUnnoticed(t *testing.T) {
+	for _, key := range [][]byte{nil, bytes.Repeat([]byte{7}, 16)} {
+		s := mustOpen(t, storeOfPeople(t, Options{Key: key}, 20))
+		table := s.current.verifier.listed.Load().all()[0]
+		if err := table.open(); err != nil {
+			t.Fatal(err)
+		}
+		f, err := os.OpenFile(table.path, os.O_WRONLY, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer f.Close()
+		index, misled := table.index, 0
+		for at, octet := range index.stored {
+			if isFilter := at > index.headEnd && at < index.headEnd+len(index.filter)-1; isFilter && at%50 != 0 {
+				continue
+			}
+			if _, err := f.WriteAt([]byte{octet ^ 1<<(at%8)}, index.start+int64(at)); err != nil {
+				t.Fatal(err)
+			}
+			misled += countRefusedOrFail(t, s, index, at)
+			if _, err := f.WriteAt([]byte{octet}, index.start+int64(at)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if misled == 0 {
+			t.Error("no read was refused")
+		}
+	}
+}
+
+// countRefusedOrFail asks badger for people whose way through the index is called intact, and counts the others.
+func countRefusedOrFail(t *testing.T, s *Store, index *mappedIndex, flipped int) (refused int) {
+	txn := s.current.badger.NewTransaction(false)
+	defer txn.Discard()
+	step := 47
+	if flipped >= index.headEnd && flipped < index.listAt { // a bit of the filter stands for few people
+		step = 1
+	}
+	for i := 0; i < people; i += step {
+		key := stateKey(personKey(i))
+		if _, _, err := index.blocksOf(span{from: key, to: key, single: true}); err != nil {
+			refused++
+		} else if _, err := txn.Get(key); err != nil {
+			t.Fatalf("octet %d of the index hides person %d: %v", flipped, i, err)
+		}
+	}
+	return refused
+}
+
+func TestAClosedStoreHasNoFileOpen(t *testing.T) {
+	o := storeOfPeople(t, Options{}, 100)
+	s := mustOpen(t, o)
+	if n, err := countPeople(s, false, 100); n != people || errors.Join(err, s.Close()) != nil {
+		t.Fatal(n, err)
+	}
+	open, _ := filepath.Glob("/proc/self/fd/*")
+	for _, link := range open {
+		if path, _ := os.Readlink(link); filepath.Dir(path) == o.Dir {
+			t.Errorf("%s is open", path)
+		}
+	}
+	if maps, _ := os.ReadFile("/proc/self/maps"); bytes.Contains(maps, []byte(o.Dir)) {
+		t.Error("a file is mapped")
+	}
+}
+
 func TestSaveFindsDamageThatNoReadHasMet(t *testing.T) {
 	o := storeOfPeople(t, Options{}, 100)
 	s := mustOpen(t, o)

@@ -146,7 +146,7 @@ func (d *database) size() (octets int64) {
 
 // close closes a database that nobody writes to any more.
 func (d *database) close() error {
-	d.verifier.closed.Store(true)
+	d.verifier.close()
 	d.outdateRead()
 	d.wake()
 	return d.badger.Close()

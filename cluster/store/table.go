@@ -10,7 +10,6 @@ import (
 	"io"
 	"os"
 	"slices"
-	"sort"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -33,17 +32,12 @@ type table struct {
 	maxVersion uint64
 	size       int64
 
-	verifiedAt atomic.Int64              // by verifier.now; 0 if never
-	cached     atomic.Pointer[openTable] // only while reads use the table
-}
+	verifiedAt atomic.Int64 // by verifier.now; 0 if never
 
-// tableIndex says where a table's blocks are.
-type tableIndex struct{ *fb.TableIndex }
-
-// openTable is a table that reads use. The garbage collector closes its file, since a read may still have it.
-type openTable struct {
-	file  *os.File
-	index tableIndex
+	mu      sync.RWMutex // reads share it
+	file    *os.File     // open while reads use the table
+	index   *mappedIndex
+	retired bool // a compaction has removed it, or the database is closed
 }
 
 var errChecksum = errors.New("the checksum is wrong")
@@ -62,7 +56,7 @@ func (t *table) load() error {
 
 // verify reads the whole table.
 func (t *table) verify() error {
-	t.cached.Store(nil)
+	t.close(false)
 	return t.withFile(func(f *os.File) error {
 		index, _, err := t.readIndex(f)
 		if err != nil {
@@ -72,26 +66,22 @@ func (t *table) verify() error {
 	})
 }
 
-// verifySpan verifies the blocks that badger needs for a span.
+// verifySpan verifies what badger needs of the table for a span.
 func (t *table) verifySpan(s span) error {
-	open, err := t.open()
-	if err != nil {
+	t.mu.RLock()
+	for t.file == nil {
+		t.mu.RUnlock()
+		if err := t.open(); err != nil {
+			return err
+		}
+		t.mu.RLock()
+	}
+	defer t.mu.RUnlock()
+	from, to, err := t.index.blocksOf(s)
+	if err != nil || from == to {
 		return err
 	}
-	index := open.index
-	if filter := y.Filter(index.BloomFilterBytes()); s.single && len(filter) > 0 && !filter.MayContain(y.Hash(s.from)) {
-		return nil
-	}
-	blocks := index.OffsetsLength()
-	from := max(sort.Search(blocks, func(i int) bool { return bytes.Compare(index.firstKey(i), s.from) >= 0 })-1, 0)
-	to := from + 1
-	for to < blocks && bytes.Compare(index.firstKey(to), s.to) <= 0 {
-		to++
-	}
-	if s.reverse { // seeking backward first looks at the next block
-		to = min(to+1, blocks)
-	}
-	return t.verifyBlocks(open.file, index, from, to)
+	return t.verifyBlocks(t.file, t.index.tableIndex, from, to)
 }
 
 func isWithin(at *atomic.Int64, now, limit time.Duration) bool {
@@ -99,21 +89,39 @@ func isWithin(at *atomic.Int64, now, limit time.Duration) bool {
 	return then != 0 && now-then < limit
 }
 
-func (t *table) open() (*openTable, error) {
-	if open := t.cached.Load(); open != nil {
-		return open, nil
+func (t *table) open() error {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.retired {
+		return os.ErrClosed
+	}
+	if t.file != nil {
+		return nil
 	}
 	f, err := os.Open(t.path)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	index, _, err := t.readIndex(f)
-	if err != nil {
-		return nil, errors.Join(err, f.Close())
+	if err == nil {
+		t.index, err = mapIndex(f, index)
 	}
-	open := &openTable{f, index}
-	t.cached.Store(open)
-	return open, nil
+	if err != nil {
+		return errors.Join(err, f.Close())
+	}
+	t.file = f
+	return nil
+}
+
+// close frees what reads have opened. Unless it is for good, the next read opens the table again.
+func (t *table) close(forGood bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.retired = t.retired || forGood
+	if t.file != nil {
+		_, _ = t.index.close(), t.file.Close() // nothing was written
+		t.file, t.index = nil, nil
+	}
 }
 
 func (t *table) withFile(read func(*os.File) error) error {
@@ -149,7 +157,11 @@ func (t *table) readIndex(f *os.File) (index tableIndex, size int64, err error) 
 	if !matches(data, sum) {
 		return index, 0, fmt.Errorf("index: %w", errChecksum)
 	}
-	return tableIndex{fb.GetRootAsTableIndex(t.decrypt(data), 0)}, size, nil
+	plain := data
+	if t.cipher != nil {
+		plain = t.decrypt(bytes.Clone(data))
+	}
+	return tableIndex{fb.GetRootAsTableIndex(plain, 0), data, end - length}, size, nil
 }
 
 // blockBuffers keeps the verifying of each read from making garbage.
@@ -203,16 +215,4 @@ func matches(data, encodedSum []byte) bool {
 	var sum pb.Checksum
 	return len(data) > 0 && proto.Unmarshal(encodedSum, &sum) == nil && sum.Algo == pb.Checksum_CRC32C &&
 		y.CalculateChecksum(data, sum.Algo) == sum.Sum
-}
-
-func (x tableIndex) firstKey(block int) []byte {
-	var b fb.BlockOffset
-	x.Offsets(&b, block)
-	return y.ParseKey(b.KeyBytes())
-}
-
-func (x tableIndex) place(block int) (start, end int) {
-	var b fb.BlockOffset
-	x.Offsets(&b, block)
-	return int(b.Offset()), int(b.Offset() + b.Len())
 }

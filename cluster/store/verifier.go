@@ -132,7 +132,22 @@ func (v *verifier) relist(force bool) (*catalogue, error) {
 		}
 	}
 	v.listed.Store(c)
+	for id, t := range old.tables {
+		if c.tables[id] == nil {
+			t.close(true)
+		}
+	}
 	return c, nil
+}
+
+// close closes the tables' files, so that their disk can be unmounted.
+func (v *verifier) close() {
+	v.closed.Store(true)
+	v.listMu.Lock()
+	defer v.listMu.Unlock()
+	for _, t := range v.listed.Load().tables {
+		t.close(true)
+	}
 }
 
 // blame condemns a table that failed, unless a compaction has just removed it.
