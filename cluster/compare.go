@@ -3,6 +3,7 @@ package cluster
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -26,12 +27,14 @@ const (
 	compareEvery   = day
 	minCompareGap  = 5 * time.Minute // when a node that has just started asks for a comparison
 	compareCheck   = time.Minute
+	comparePoll    = 20 * time.Millisecond
 	othersHashTime = 2 * time.Second // the others get so long to finish their hashes; later ones count at the next check
 )
 
 // comparison is this node's part in comparing the states.
 type comparison struct {
 	due      chan struct{}
+	marked   atomic.Uint64                  // the index of the latest mark, until its hash has failed
 	pending  atomic.Pointer[store.Reading]  // the state at the latest mark, until it is hashed
 	digest   atomic.Pointer[forward.Digest] // nil if there was no mark since the start
 	disputed atomic.Bool
@@ -55,6 +58,7 @@ func (n *Node) keepForHashing() {
 		return
 	}
 	c := &n.upkeep.comparison
+	c.marked.Store(n.fsm.Applied())
 	if earlier := c.pending.Swap(n.store.Snapshot()); earlier != nil {
 		earlier.Close()
 	}
@@ -67,8 +71,7 @@ func (n *Node) compareStates(ctx context.Context) {
 	hashedAt, agreed := time.Now(), true
 	for range jobs.EveryOrPoked(ctx, compareCheck, n.upkeep.comparison.due) {
 		if n.hashPending(ctx) {
-			hashedAt, agreed = time.Now(), false
-			jobs.Pause(ctx, othersHashTime)
+			hashedAt, agreed = time.Now(), n.awaitVerdict(ctx)
 		}
 		if agreed && !n.Leads() {
 			continue
@@ -88,6 +91,18 @@ func (n *Node) compareStates(ctx context.Context) {
 	}
 }
 
+// awaitVerdict judges a new digest as soon as all others have theirs. It gives up when there is a later mark.
+func (n *Node) awaitVerdict(ctx context.Context) (settled bool) {
+	end := time.Now().Add(othersHashTime)
+	for time.Now().Before(end) && n.upkeep.comparison.pending.Load() == nil && jobs.Pause(ctx, comparePoll) {
+		answers, voters := n.askVoters(ctx)
+		if countDigests(answers, n.upkeep.comparison.digest.Load().Index, voters).counted == voters {
+			return n.judge(answers, voters)
+		}
+	}
+	return false
+}
+
 // hashPending hashes the state at the latest mark. It reports whether there is a new digest.
 func (n *Node) hashPending(ctx context.Context) bool {
 	reading := n.upkeep.comparison.pending.Swap(nil)
@@ -104,6 +119,7 @@ func (n *Node) hashPending(ctx context.Context) bool {
 	})
 	if err != nil {
 		n.log.WarnContext(ctx, "the state can't be compared", "error", err)
+		n.upkeep.comparison.marked.Store(0)
 		return false
 	}
 	n.upkeep.comparison.digest.Store(d)
@@ -116,27 +132,96 @@ func (n *Node) judge(answers []voterAnswer, voters int) (settled bool) {
 	if c.afterMigration {
 		return n.followLeadersState(answers, voters)
 	}
-	own, votes, counted := c.digest.Load(), make(map[string]int), 0
+	own := c.digest.Load()
+	poll := countDigests(answers, own.Index, voters)
+	if poll.majority == nil {
+		if poll.split {
+			c.disputed.Store(true)
+		}
+		return poll.counted == voters
+	}
+	c.disputed.Store(false)
+	if bytes.Equal(poll.majority, own.Sum) {
+		return true
+	}
+	cause := fmt.Errorf("the state at entry %d differs from that of most nodes", own.Index)
+	n.NoteDamage(cause)
+	return n.startOver(cause) // its snapshots may be wrong too
+}
+
+// digestPoll is what the voters say about the state at one entry.
+type digestPoll struct {
+	majority []byte // the sum of most voters, or nil
+	counted  int
+	split    bool
+}
+
+func countDigests(answers []voterAnswer, index uint64, voters int) (poll digestPoll) {
+	votes := make(map[string]int)
 	for _, a := range answers {
-		if a.digest == nil || a.digest.Index != own.Index {
+		if a.digest == nil || a.digest.Index != index {
 			continue
 		}
-		counted++
-		if votes[string(a.digest.Sum)]++; 2*votes[string(a.digest.Sum)] <= voters {
-			continue
+		poll.counted++
+		if votes[string(a.digest.Sum)]++; 2*votes[string(a.digest.Sum)] > voters {
+			poll.majority = a.digest.Sum
 		}
-		c.disputed.Store(false)
-		if bytes.Equal(a.digest.Sum, own.Sum) {
-			return true
+	}
+	poll.split = len(votes) > 1
+	return poll
+}
+
+// ErrNotCompared means that too few nodes have said what their state is.
+var ErrNotCompared = errors.New("the state wasn't compared with the other nodes'")
+
+// Compare has the nodes compare their states now. It fails unless most of them have this node's state.
+func (n *Node) Compare(ctx context.Context) error {
+	if peers, err := n.votingPeers(); err != nil || len(peers) < 2 {
+		return err
+	}
+	before, begun := n.fsm.Applied(), time.Now()
+	if err := n.requestMark(ctx); err != nil {
+		return fmt.Errorf("%w: %w", ErrNotCompared, err)
+	}
+	c := &n.upkeep.comparison
+	isNew := func(d *forward.Digest) bool { return d != nil && d.Index > before }
+	for !isNew(c.digest.Load()) {
+		if c.marked.Load() <= before && time.Since(begun) > othersHashTime || !jobs.Pause(ctx, comparePoll) {
+			return fmt.Errorf("%w: the leader runs an earlier release, or the state can't be read", ErrNotCompared)
 		}
-		cause := fmt.Errorf("the state at entry %d differs from that of most nodes", own.Index)
-		n.NoteDamage(cause)
-		return n.startOver(cause) // its snapshots may be wrong too
 	}
-	if len(votes) > 1 {
-		c.disputed.Store(true)
+	// The others hash as much as we did, perhaps on a slower machine.
+	for end := time.Now().Add(othersHashTime + 2*time.Since(begun)); ; {
+		own := c.digest.Load()
+		answers, voters := n.askVoters(ctx)
+		switch poll := countDigests(answers, own.Index, voters); {
+		case bytes.Equal(poll.majority, own.Sum):
+			return nil
+		case poll.majority != nil:
+			return errors.New("the state differs from that of most nodes, and is being fetched from them")
+		case time.Now().Before(end) && jobs.Pause(ctx, comparePoll):
+		case poll.split:
+			return errors.New("the nodes' states differ, and none has a majority")
+		default:
+			return fmt.Errorf("%w: only %d of %d have answered", ErrNotCompared, poll.counted, voters)
+		}
 	}
-	return counted == voters
+}
+
+// requestMark has the leader mark an entry. Another node asks for that by a command in the name of compareMark.
+func (n *Node) requestMark(ctx context.Context) error {
+	if n.Leads() {
+		return n.markEntry()
+	}
+	cmd, err := n.Command(command.EventsTrim, fusion.ID{}, compareMark, state.SeqKey{})
+	if err == nil {
+		_, err = n.commit(ctx, cmd)
+	}
+	return err
+}
+
+func asksForMark(cmd command.Command) bool {
+	return cmd.Type == command.EventsTrim && cmd.By == compareMark
 }
 
 // noChange returns a command that changes nothing that anybody reads.

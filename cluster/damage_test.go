@@ -406,12 +406,19 @@ func TestANodeThatTheMajorityContradictsTakesItsState(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(wrong.TakeSnapshot(), s.node(wrong.Leader()).CompareStates()); err != nil {
+	if err := wrong.TakeSnapshot(); err != nil {
 		t.Fatal(err)
+	}
+	if err := wrong.Compare(t.Context()); err == nil {
+		t.Fatal("the node calls its state right")
 	}
 	eventually(t, "node-3 to start over", func() bool { return s.node("node-3") != wrong })
 	wantAllPeople(t, s.node("node-3"))
 	if d := s.node("node-1").Damage(); !d.Found.At.IsZero() || d.Disputed {
 		t.Errorf("a healthy node: %+v", d)
+	}
+	s.awaitWhole("node-3")
+	for _, id := range []string{"node-1", "node-2", "node-3"} {
+		eventually(t, id+" to agree", func() bool { return s.node(id).Compare(t.Context()) == nil })
 	}
 }

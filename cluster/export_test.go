@@ -140,9 +140,6 @@ func JoinLog(dir string, from uint64, terms []uint64, snap Point) (first, last u
 	return first, last, errors.Join(err, err1, err2, closeAll())
 }
 
-// CompareStates makes all nodes compare their states now. This node must lead.
-func (n *Node) CompareStates() error { return n.markEntry() }
-
 // EditState changes values or deletes records behind the log's back, by an ordinary transaction.
 func (n *Node) EditState(edit store.Edit) error {
 	return n.store.Update(func(tx *store.Tx) error {

@@ -99,6 +99,11 @@ func (n *Node) CommitHere(ctx context.Context, cmd command.Command) (forward.Com
 	if err != nil {
 		return forward.Committed{}, err
 	}
+	if asksForMark(cmd) {
+		if err := n.markEntry(); err != nil {
+			return forward.Committed{}, err
+		}
+	}
 	term := n.raft.CurrentTerm()
 	res, index, err := n.applyAt(ctx, data)
 	done := forward.Committed{Result: res}

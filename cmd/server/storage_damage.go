@@ -145,10 +145,15 @@ func (s *storage) verifyNow(ctx context.Context) (string, error) {
 		return "", fmt.Errorf("%d recordings or attachments are damaged. They come back from another node, "+
 			"or from an earlier backup during the next one", n)
 	}
+	verdict := "all stored data is whole"
 	if found := s.node.Damage().Found; found != before {
-		return "repaired: " + found.Cause, nil
+		verdict = "repaired: " + found.Cause
 	}
-	return "all stored data is whole", nil
+	err := s.node.Compare(ctx)
+	if errors.Is(err, cluster.ErrNotCompared) {
+		return fmt.Sprintf("%s, but %v", verdict, err), nil
+	}
+	return verdict, err
 }
 
 // newServerOrRepair calls start again after it has failed on damage that the next attempt repairs.
