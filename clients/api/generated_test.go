@@ -121,7 +121,8 @@ var otherNames = map[string]string{
 	"basemap.Upload": "MapUpload", "basemap.Area": "KeptArea", "basemap.Estimate": "AreaEstimate",
 	"fusion.Number": "Num", "indication.Kind": "IndicationKind", "state.PhoneInvitation": "StoredPhoneInvitation",
 	"delivery.State": "DeliveryState", "delivery.Reason": "DeliveryReason", "delivery.Advice": "DeliveryAdvice",
-	"queue.Kind": "QueueKind",
+	"matter.Kind": "QueueKind", "matter.Matter": "StoredMatter", "wire.Matter": "NamedMatter", "matter.Part": "MatterPart",
+	"matter.State": "MatterState", "matter.Result": "MatterResult", "matter.Object": "MatterObject",
 }
 
 // typeNames gives each Go type one name, which no other type has.

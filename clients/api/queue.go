@@ -2,7 +2,6 @@ package api
 
 import (
 	"net/http"
-	"slices"
 
 	"github.com/guantong-net/guantong/clients/dutyroom"
 	"github.com/guantong-net/guantong/clients/situation"
@@ -14,9 +13,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// partsInItem limits the parts that GET /queue gives of one item.
-const partsInItem = 20
-
 // queueRoutes serves the duty room's queue.
 type queueRoutes struct {
 	base
@@ -25,69 +21,56 @@ type queueRoutes struct {
 }
 
 func (s *queueRoutes) subject() subject {
-	q := queueReader(s.readQueue)
 	return subject{routes: []route{
-		{pattern: "GET /queue", handler: answer(q.items), query: "limit cursor", right: identity.TalkAnywhere,
-			summary: "All that needs a human, gathered by person and incident, lives first. An item ends when its " +
-				"parts are read, taken over, returned or cleared by their own routes."},
-		{pattern: "GET /queue/{id}/parts", handler: withID(q.parts), query: "limit cursor",
+		{pattern: "GET /queue", handler: answer(s.items), query: "limit cursor", right: identity.TalkAnywhere,
+			summary: "All that needs a human, gathered by person and incident, lives first. An item with a `state` " +
+				"is a matter: it stays when it is taken, until it is ended or its alert is cleared."},
+		{pattern: "GET /queue/{id}/parts", handler: withID(s.parts), query: "limit cursor",
 			right:   identity.TalkAnywhere,
 			summary: "All parts of an item of the queue, the most urgent first."},
 	}}
 }
 
 // readQueue reads the live parts before it opens the record, since some of them read the record too.
-func (s *queueRoutes) readQueue() ([]queue.QueueItem, error) {
+func readQueue[T any](s *queueRoutes, read func(*state.View, queue.Live) (T, error)) (none T, _ error) {
 	sites, err := s.sites.States()
 	if err != nil {
-		return nil, err
+		return none, err
 	}
-	live := queue.Live{Now: msOf(s.now())}
-	parts, err := view(s, func(v *state.View) (_ []queue.QueuePart, err error) {
-		if live.Dark, err = situation.DarkSites(v, sites); err != nil {
-			return nil, err
+	return view(s, func(v *state.View) (T, error) {
+		dark, err := situation.DarkSites(v, sites)
+		if err != nil {
+			return none, err
 		}
-		live.Alerts = s.alerts.Unrecorded(v)
-		return queue.Parts(v, live)
+		return read(v, queue.Live{Now: msOf(s.now()), Dark: dark, Alerts: s.alerts.Unrecorded(v)})
 	})
-	return queue.Gather(parts), err
 }
 
-// queueReader returns the whole queue, and cuts it into pages.
-type queueReader func() ([]queue.QueueItem, error)
-
-func (read queueReader) items(r *http.Request) (wire.Queue, error) {
-	all, err := read()
-	if err != nil {
-		return wire.Queue{}, err
+func (s *queueRoutes) items(r *http.Request) (wire.Queue, error) {
+	q := query{r: r}
+	limit := q.limit()
+	if q.err != nil {
+		return wire.Queue{}, q.err
 	}
-	p, err := pageByPlace(r, all)
-	out := wire.Queue{Items: p.Items, Next: p.Next, Total: len(all), Counts: map[queue.Kind]int{}}
-	for _, x := range all {
-		for kind, n := range x.Counts {
-			out.Counts[kind] += n
-		}
-	}
-	for i, x := range out.Items {
-		out.Items[i].Parts = x.Parts[:min(len(x.Parts), partsInItem)]
+	p, err := readQueue(s, func(v *state.View, live queue.Live) (queue.Page, error) {
+		return queue.ReadPage(v, live, q.text("cursor"), limit)
+	})
+	out := wire.Queue{Items: p.Items, Total: p.Total, Counts: p.Counts}
+	if p.More {
+		out.Next = p.Items[len(p.Items)-1].Place()
 	}
 	return out, err
 }
 
-func (read queueReader) parts(r *http.Request, id fusion.ID) (page[queue.QueuePart], error) {
-	all, err := read()
-	i := slices.IndexFunc(all, func(x queue.QueueItem) bool { return x.ID == id })
-	if err == nil && i < 0 {
-		err = fusion.E(fusion.NotFound, "item_unknown", "the queue has no item %s", id)
-	}
+func (s *queueRoutes) parts(r *http.Request, id fusion.ID) (page[queue.QueuePart], error) {
+	item, err := readQueue(s, func(v *state.View, live queue.Live) (queue.QueueItem, error) {
+		return queue.Item(v, live, id)
+	})
 	if err != nil {
 		return page[queue.QueuePart]{}, err
 	}
-	return pageByPlace(r, all[i].Parts)
-}
-
-func pageByPlace[T interface{ Place() string }](r *http.Request, all []T) (page[T], error) {
 	q := query{r: r}
 	limit := q.limit()
-	return searchPage(all, func(x T) entry { return entry{key: x.Place()} }, "", q.text("cursor"), limit), q.err
+	byPlace := func(p queue.QueuePart) entry { return entry{key: p.Place()} }
+	return searchPage(item.Parts, byPlace, "", q.text("cursor"), limit), q.err
 }

@@ -134,21 +134,6 @@ func (g *collector) names(list []fusion.Number) string {
 	return strings.Join(out, "、")
 }
 
-// person gives the name of a user's unit. A user of another site, such as "wang@3", is shown with that site's
-// name.
-func (g *collector) person(user string) string {
-	if name, number, other := strings.Cut(user, "@"); other {
-		site, _ := strconv.ParseUint(number, 10, 16)
-		if p, err := g.view.Peer(fusion.Site(site)); err == nil {
-			return p.Name + " " + name
-		}
-	}
-	if u, err := g.view.User(user); err == nil {
-		return g.name(u.Unit)
-	}
-	return user
-}
-
 // The names of alerts that no person has raised.
 const (
 	zoneName    = "危险区告警" // "danger zone alert"
@@ -209,7 +194,7 @@ func (g *collector) orders() error {
 			continue
 		}
 		x := wire.SituationItem{ID: r.ID.String(), State: "waiting", What: r.Order, Where: g.names(r.To()),
-			By: g.person(r.By), Since: r.Start, Of: len(r.Called), Count: len(r.Called) - r.Answered()}
+			By: g.view.NameOfUser(r.By), Since: r.Start, Of: len(r.Called), Count: len(r.Called) - r.Answered()}
 		x.Followed = len(items) < maxItems && g.isFollowed(r, inboxes)
 		for _, e := range r.Called {
 			if e.State == state.RollSilent {

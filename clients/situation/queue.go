@@ -14,13 +14,16 @@ import (
 // waiting shows the duty room's queue, also in the rows that released screens know. The words and numbers of texts,
 // calls for help and calls stay off the screen, which visitors see.
 func (g *collector) waiting() error {
-	parts, err := queue.Parts(g.view, queue.Live{Now: g.out.Time, Alerts: g.Alerts, Dark: g.darkSites()})
-	items := queue.Gather(parts)
+	items, err := queue.Items(g.view, queue.Live{Now: g.out.Time, Alerts: g.Alerts, Dark: g.darkSites()})
 	g.matters(items)
 	byObject := map[string][]queue.QueuePart{}
 	for _, item := range items {
 		for _, p := range item.Parts {
-			if isRepeat := p.Object == queue.MessageObject && !p.Outside && item.Counts[queue.Support] > 0; !isRepeat {
+			isRepeat := p.Object == queue.MessageObject && !p.Outside && item.Counts[queue.Support] > 0
+			if p.Object == queue.AlertObject && p.TakenBy != "" {
+				p.TakenBy = cmp.Or(item.Lead.TakenBy, p.TakenBy) // it may have been passed on
+			}
+			if !isRepeat && hasReleasedRow(p) {
 				byObject[p.Object] = append(byObject[p.Object], p)
 			}
 		}
@@ -32,6 +35,14 @@ func (g *collector) waiting() error {
 	g.add("deadline", rowsOf(byObject[queue.IncidentObject], deadlineRow))
 	g.add("missed", missedRow(byObject[queue.CallObject]))
 	return err
+}
+
+// hasReleasedRow reports whether a part is an open alert, or something that nobody has seen. Those rows know no other.
+func hasReleasedRow(p queue.QueuePart) bool {
+	if p.Object == queue.AlertObject {
+		return !p.Over
+	}
+	return p.Matter.IsZero() || (p.Unread && p.Kind != queue.Said && p.Kind != queue.CallOff)
 }
 
 // rowsOf makes a row of each part, in the queue's order.
@@ -47,7 +58,7 @@ func rowsOf(parts []queue.QueuePart, row func(queue.QueuePart) wire.SituationIte
 func (g *collector) alertRows(parts []queue.QueuePart) []wire.SituationItem {
 	rows := rowsOf(parts, func(p queue.QueuePart) wire.SituationItem {
 		x := wire.SituationItem{ID: p.Key, State: string(state.AlertRaised), Who: p.Who,
-			Where: g.name(p.Group), By: g.person(p.TakenBy), Since: p.Since, Exercise: p.Exercise}
+			Where: g.name(p.Group), By: g.view.NameOfUser(p.TakenBy), Since: p.Since, Exercise: p.Exercise}
 		if p.TakenBy != "" {
 			x.State = string(state.AlertAcknowledged)
 		}
@@ -140,7 +151,9 @@ func leadOf(x queue.QueueItem) queue.QueuePart {
 		return p.Object == queue.ReportObject || p.Kind == queue.Support
 	})
 	if x.Lead.Object == queue.MessageObject && i >= 0 {
-		return x.Parts[i]
+		lead := x.Parts[i]
+		lead.TakenBy = x.Lead.TakenBy
+		return lead
 	}
 	return x.Lead
 }
@@ -150,7 +163,7 @@ func leadOf(x queue.QueueItem) queue.QueuePart {
 func (g *collector) forVisitors(p queue.QueuePart) queue.QueuePart {
 	shown := queue.QueuePart{Kind: p.Kind, Object: p.Object, Key: p.Key, Since: p.Since, Incident: p.Incident,
 		Count: p.Count, Total: p.Total, Colour: p.Colour, Step: p.Step, Due: p.Due, Exercise: p.Exercise,
-		Stage: p.Stage, TakenBy: g.person(p.TakenBy), Carrier: p.Carrier}
+		Stage: p.Stage, TakenBy: g.view.NameOfUser(p.TakenBy), Carrier: p.Carrier}
 	if p.Object != queue.CallObject && p.Kind != queue.Text && p.Kind != queue.Zone {
 		shown.Who, shown.Outside = p.Who, p.Outside
 	}

@@ -3,6 +3,7 @@ package dispatch
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify"
@@ -39,6 +40,21 @@ func (r *Receipts) ForMessage(
 	return ReadAdded(r.commit.Record, x.Message, held, func(v *state.View, m fusion.ID) (state.Receipt, error) {
 		return v.Receipt(m, x.Recipient)
 	})
+}
+
+// ReadAtDesk gives a dispatcher's receipt for a text that waits for any of them. It is their position's if the text
+// went there.
+func (r *Receipts) ReadAtDesk(ctx context.Context, a *Actor, id, message fusion.ID) error {
+	m, err := Read(r.commit.Record, (*state.View).Message, message)
+	if err != nil {
+		return err
+	}
+	x := state.ReceiptChange{Message: message, Recipient: cmp.Or(a.PositionNumber(), a.Unit.Number), State: state.Read}
+	if slices.Contains(m.To, a.Unit.Number) {
+		x.Recipient = a.Unit.Number
+	}
+	_, err = r.commit.Submit(ctx, a, id, command.ReceiptAdd, x)
+	return err
 }
 
 // recipientOf returns the number under which one of the actor's own numbers signs for a message.

@@ -71,7 +71,7 @@ func concernedBy(e state.Event) (numbers []fusion.Number, known bool) {
 		return append(numbers, x.To()...), true
 	}
 	switch e.Type {
-	case "alert", "burst", "call", "carriage", "entry", "fix", "incident_item", "node", "notice", "notice_outlet",
+	case "alert", "burst", "call", "carriage", "entry", "fix", "incident_item", "matter", "node", "notice", "notice_outlet",
 		"notice_progress", "own_notice", "person_status", "report":
 		return nil, true
 	}

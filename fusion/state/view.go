@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/kv"
@@ -29,6 +31,9 @@ type View struct {
 func NewView(r kv.Reader, rules Rules) *View {
 	return &View{View: ledger.NewView(r), r: r, rules: rules}
 }
+
+// Of makes a View with the same rules on another state.
+func (v *View) Of(r kv.Reader) *View { return NewView(r, v.rules) }
 
 // Reader returns the state that the view reads.
 func (v *View) Reader() kv.Reader { return v.r }
@@ -111,6 +116,19 @@ func (v *View) Users() ([]User, error) { return all[User](v, table.User.Key()) }
 // User returns a user.
 func (v *View) User(name string) (User, error) {
 	return one[User](v, table.User.Named(name), "user_unknown", "user")
+}
+
+// NameOfUser gives the name of a user's unit. A user of another site, such as "wang@3", gets that site's name.
+func (v *View) NameOfUser(user string) string {
+	if name, number, isFar := strings.Cut(user, "@"); isFar {
+		site, _ := strconv.ParseUint(number, 10, 16) // an unknown site keeps the name as it is
+		if p, err := v.Peer(fusion.Site(site)); err == nil {
+			return p.Name + " " + name
+		}
+	}
+	account, _ := v.User(user)
+	unit, _ := v.Unit(account.Unit)
+	return cmp.Or(unit.Label(), user)
 }
 
 // UsersOf lists the users who log in as a unit.

@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"crypto/rand"
 	"slices"
 	"strings"
 	"time"
@@ -8,6 +9,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/matter"
 )
 
 // maxCarriers limits the open carriers of single people and incidents. Further ones share one, since a site above
@@ -19,9 +21,9 @@ const dealtWith = "值班室已处理"
 
 // load is what one carrier should take.
 type load struct {
-	matter fusion.ID
-	parts  []QueuePart
-	due    bool
+	about fusion.ID
+	parts []QueuePart
+	due   bool
 }
 
 // carry raises a carrier for each matter of which a part has waited too long. An untaken carrier takes the new
@@ -29,21 +31,30 @@ type load struct {
 func (x *round) carry() {
 	open := x.ownCarriers()
 	for _, l := range x.loads(open) {
-		a, there := open[l.matter]
+		a, there := open[l.about]
 		climbing := there && a.State == state.AlertRaised
 		if (climbing && !a.TakesMore()) || (!climbing && !l.due) {
 			continue
 		}
 		if c := x.carrying(l); len(c.Parts) > 0 {
-			x.write(command.AlertCarry, c)
+			x.steps = append(x.steps, step{command.AlertCarry, c, carrierID(c, l.parts[0])})
 		}
 	}
+}
+
+// carrierID lets the sites above know a person's carrier. Any other one gets an ordinary ID.
+func carrierID(c state.Carrying, first QueuePart) (id fusion.ID) {
+	if c.Kind != state.CarriedPlea || c.Matter != first.about {
+		return id
+	}
+	_, _ = rand.Read(id[:]) // it never fails
+	return matter.CarrierID(id, c.Matter)
 }
 
 // ownCarriers returns a carrier for each matter that has any: the untaken one, if there is one.
 func (x *round) ownCarriers() map[fusion.ID]state.Alert {
 	open := map[fusion.ID]state.Alert{}
-	for _, a := range x.reader.open {
+	for _, a := range x.open {
 		if _, has := open[a.Matter()]; !a.Matter().IsZero() && (!has || a.State == state.AlertRaised) {
 			open[a.Matter()] = a
 		}
@@ -53,33 +64,33 @@ func (x *round) ownCarriers() map[fusion.ID]state.Alert {
 
 // loads groups the parts that no carrier has had yet, the most urgent first.
 func (x *round) loads(open map[fusion.ID]state.Alert) (loads []*load) {
-	byMatter, room := map[fusion.ID]*load{}, maxCarriers-len(open)
-	fresh := slices.DeleteFunc(slices.Clone(x.reader.parts), func(p QueuePart) bool { return p.mark.IsZero() || p.carried })
+	byAbout, room := map[fusion.ID]*load{}, maxCarriers-len(open)
+	fresh := slices.DeleteFunc(slices.Clone(x.parts), func(p QueuePart) bool { return p.mark.IsZero() || p.carried })
 	slices.SortFunc(fresh, ByUrgency)
 	for _, p := range fresh {
-		matter := p.matter
-		_, hasCarrier := open[matter]
+		about := p.about
+		_, hasCarrier := open[about]
 		switch {
-		case p.isUnread():
-			matter = p.unreadMatter()
-		case hasCarrier || byMatter[matter] != nil:
+		case p.isMinor():
+			about = matter.AboutUnread(p.Exercise)
+		case hasCarrier || byAbout[about] != nil:
 		case room > 0:
 			room--
 		default:
-			matter = matterOf("further pleas", "", p.Exercise)
+			about = matter.About("further pleas", "", p.Exercise)
 		}
-		if byMatter[matter] == nil {
-			byMatter[matter] = &load{matter: matter}
-			loads = append(loads, byMatter[matter])
+		if byAbout[about] == nil {
+			byAbout[about] = &load{about: about}
+			loads = append(loads, byAbout[about])
 		}
-		l := byMatter[matter]
+		l := byAbout[about]
 		l.parts, l.due = append(l.parts, p), x.age(p.mark, p.Since) >= x.times.of(p) || l.due
 	}
 	return loads
 }
 
 func (t Times) of(p QueuePart) time.Duration {
-	if p.isUnread() {
+	if p.isMinor() {
 		return t.Unread
 	}
 	return t.Plea
@@ -87,21 +98,29 @@ func (t Times) of(p QueuePart) time.Duration {
 
 func (x *round) carrying(l *load) state.Carrying {
 	parts := l.parts[:min(len(l.parts), state.MaxCarriedParts)]
-	first := parts[0]
-	c := state.Carrying{Matter: l.matter, Since: first.Since, Exercise: first.Exercise}
-	switch {
-	case first.isUnread():
-		had := x.untakenUnread(l.matter)
-		text, quoted := unreadWords(slices.Concat(had, parts))
-		c.Kind, c.Text, parts = state.CarriedUnread, text, quoted[min(len(had), len(quoted)):]
-	case first.Kind == Casualties:
-		c.Kind, c.Text = state.CarriedCasualties, distressWords(parts)
-	default:
-		c.Kind, c.Text = state.CarriedPlea, distressWords(parts)
+	if !parts[0].isMinor() {
+		return carryingLives(l.about, parts)
 	}
+	had := x.untakenUnread(l.about)
+	text, quoted := unreadWords(slices.Concat(had, parts))
+	c := state.Carrying{Matter: l.about, Kind: state.CarriedUnread, Since: parts[0].Since, Exercise: parts[0].Exercise,
+		Text: text}
+	return withParts(c, quoted[min(len(had), len(quoted)):])
+}
+
+func carryingLives(about fusion.ID, parts []QueuePart) state.Carrying {
+	c := state.Carrying{Matter: about, Kind: state.CarriedPlea, Since: parts[0].Since, Exercise: parts[0].Exercise,
+		Text: distressWords(parts)}
+	if parts[0].Kind == Casualties {
+		c.Kind = state.CarriedCasualties
+	}
+	return withParts(c, parts)
+}
+
+func withParts(c state.Carrying, parts []QueuePart) state.Carrying {
 	for _, p := range parts {
 		c.Parts, c.Since = append(c.Parts, p.mark), min(c.Since, p.Since)
-		if p.Lat != nil && p.matter == l.matter {
+		if p.Lat != nil && p.about == c.Matter {
 			c.Lat, c.Lon = p.Lat, p.Lon
 		}
 	}
@@ -109,24 +128,27 @@ func (x *round) carrying(l *load) state.Carrying {
 }
 
 // untakenUnread returns the parts that the carrier has already, since its new text must quote them again.
-func (x *round) untakenUnread(matter fusion.ID) []QueuePart {
-	had := slices.DeleteFunc(slices.Clone(x.reader.parts), func(p QueuePart) bool {
-		return !p.isUnread() || !p.carried || p.TakenBy != "" || p.carriedIn != matter
+func (x *round) untakenUnread(about fusion.ID) []QueuePart {
+	had := slices.DeleteFunc(slices.Clone(x.parts), func(p QueuePart) bool {
+		return !p.isMinor() || !p.carried || p.TakenBy != "" || p.carriedIn != about
 	})
 	slices.SortFunc(had, ByUrgency)
 	return had
 }
 
-// endCarriers clears the carriers whose parts a dispatcher has read or taken here. If somebody at another site has
-// taken one about lives, only a person ends it: help may be on its way.
+// endCarriers clears the carriers whose parts wait no more. One about lives that somebody has taken ends with its
+// matter, so the sites above see it as long as we do. If that was somebody at another site, only a person ends it.
 func (x *round) endCarriers() {
-	waiting := map[fusion.ID]bool{}
-	for _, p := range x.reader.parts {
+	waiting, inHand := map[fusion.ID]bool{}, map[fusion.ID]bool{}
+	for _, p := range x.parts {
+		if p.Kind.RisksLife() && !p.Over && !p.repeats {
+			inHand[p.about] = true
+		}
 		if p.carried {
 			waiting[p.carriedIn] = true
 		}
 		if p.Kind == SOS && p.TakenBy == "" { // an emergency call that was given up has become one
-			waiting[p.matter] = true
+			waiting[p.about] = true
 		}
 	}
 	for _, s := range x.steps { // a carrier that is about to get more stays
@@ -134,13 +156,13 @@ func (x *round) endCarriers() {
 			waiting[c.Matter] = true
 		}
 	}
-	for _, a := range x.reader.open {
-		matter := a.Matter()
-		if matter.IsZero() {
+	for _, a := range x.open {
+		about := a.Matter()
+		if about.IsZero() {
 			continue
 		}
 		takenElsewhere, aboutLives := strings.Contains(a.AckedBy, "@"), a.Carries != state.CarriedUnread
-		done := !waiting[matter] && !(takenElsewhere && aboutLives)
+		done := !waiting[about] && !(aboutLives && (takenElsewhere || (a.AckedBy != "" && inHand[about])))
 		if takenHere := a.AckedBy != "" && !takenElsewhere; done || (takenHere && !aboutLives) {
 			end := state.AlertChange{ID: a.ID, Result: dealtWith}
 			if x.upgraded {

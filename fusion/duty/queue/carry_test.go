@@ -41,12 +41,15 @@ func TestAnUnreadPleaRingsTheDutyTelephonesAndThenReachesTheSiteAbove(t *testing
 	}
 }
 
-func TestReadingAtTheDeskEndsTheCarrierEverywhere(t *testing.T) {
+func TestACarrierIsTakenAndEndedWithItsPleaEverywhere(t *testing.T) {
 	c := newCounty(t)
 	plea := c.below.write(c.below.addPerson(1), "救命")
 	c.run(80 * time.Second)
 	c.above.wantUntaken(1)
 	c.below.read(plea)
+	c.run(5 * time.Second)
+	c.wantMatter(c.above, queue.Plea, "zhiban@2")
+	c.below.end(c.wantMatter(c.below, queue.Plea, "zhiban"), "误报")
 	c.run(5 * time.Second)
 	if below, above := c.items(c.below), c.items(c.above); len(below)+len(above) != 0 {
 		t.Errorf("still in the queues: %+v, %+v", below, above)

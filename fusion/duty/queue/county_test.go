@@ -34,8 +34,8 @@ type desk struct {
 
 func (d *desk) InCharge() bool { return !d.dead }
 
-func (d *desk) Write(_ context.Context, t command.Type, _ fusion.ID, payload any) error {
-	_, err := d.Try(t, payload)
+func (d *desk) Write(_ context.Context, t command.Type, id fusion.ID, payload any) error {
+	_, err := d.TryAs("system", id, t, payload)
 	return err
 }
 
@@ -128,5 +128,5 @@ func (d *desk) wantUntaken(n int) state.Alert {
 }
 
 func (c *county) items(d *desk, dark ...queue.Silence) []queue.QueueItem {
-	return queue.Gather(must(queue.Parts(d.State(), queue.Live{Now: state.MillisOf(c.Now), Dark: dark})))
+	return must(queue.Items(d.State(), queue.Live{Now: state.MillisOf(c.Now), Dark: dark}))
 }

@@ -7,19 +7,15 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/matter"
 )
-
-// beforeCarrying is how long before the first Watch something may have come, and still climb. All that is older
-// was there before the upgrade, and would climb at once.
-const beforeCarrying = state.Millis(10 * 60_000)
 
 // Live is what a node knows besides the record.
 type Live struct {
 	Now    state.Millis
 	Alerts []state.Alert // those that sound, and aren't recorded yet
 	Dark   []Silence
-	// Calls are the emergency calls that wait for an answer. Only the Watch needs them: desks show calls anyway.
-	Calls []state.CallRecord
 }
 
 // Silence is a site that can't be reached.
@@ -29,85 +25,48 @@ type Silence struct {
 	Since state.Millis // 0: not known
 }
 
-// reader collects parts.
+// reader looks up what the queue shows.
 type reader struct {
 	Live
 	view     *state.View
+	source   *kv.Overlay // reads the view, and keeps the first error
 	site     state.Site
-	exercise state.Exercise // the one that goes on
-	open     []state.Alert
-	carriers map[fusion.ID]fusion.ID   // by the parts that they have had
+	began    state.Millis              // when this site began to raise carriers
 	followed map[fusion.ID]state.Alert // see latest
-	began    state.Millis
 	names    map[fusion.Number]string
-	parts    []QueuePart
-
-	scenarios map[fusion.ID][]state.Inject // by their exercises
+	parts    []QueuePart // those of no matter
 }
 
-// Parts lists all that needs a human. Within a kind the oldest is usually first; Gather sorts them.
-func Parts(v *state.View, live Live) ([]QueuePart, error) {
-	r, err := readClimbing(v, live)
-	others := []func() error{r.orders, r.heldWarnings, r.signoffs, r.notices, r.deadlines, r.darkSites}
-	for _, read := range others {
-		if err == nil {
-			err = read()
-		}
+func newReader(v *state.View, live Live) (*reader, error) {
+	v, err := matter.Current(v, live.Now, live.Alerts)
+	if err != nil {
+		return nil, err
 	}
-	return r.parts, err
-}
-
-// readClimbing reads the alerts, and the kinds that a carrier may take.
-func readClimbing(v *state.View, live Live) (*reader, error) {
-	r := &reader{Live: live, view: v, names: map[fusion.Number]string{}, followed: map[fusion.ID]state.Alert{}}
-	var errs [5]error
+	r := &reader{Live: live, view: v, source: kv.NewOverlay(v.Reader()), names: map[fusion.Number]string{},
+		followed: map[fusion.ID]state.Alert{}}
+	var errs [2]error
 	r.site, errs[0] = v.Site()
-	r.open, errs[1] = v.OpenAlerts()
-	r.carriers, errs[2] = v.CarriedParts()
-	r.began, errs[3] = v.CarryingBegan()
-	r.exercise, errs[4] = v.PresentExercise()
-	err := cmp.Or(errs[:]...)
-	for _, read := range []func() error{r.alerts, r.texts, r.reports, r.emergencyCalls, r.missedCalls, r.supports} {
-		if err == nil {
-			err = read()
-		}
-	}
-	return r, err
+	r.began, errs[1] = v.CarryingBegan()
+	return r, cmp.Or(errs[:]...)
 }
 
-// add adds a part, with the progress of its carrier.
+// otherParts reads the things that keep their own accounts and aren't matters, by what they are about.
+func (r *reader) otherParts() map[fusion.ID][]QueuePart {
+	for _, read := range []func() error{r.orders, r.heldWarnings, r.signoffs, r.notices, r.deadlines, r.darkSites} {
+		r.source.Fail(read())
+	}
+	parts := map[fusion.ID][]QueuePart{}
+	for _, p := range r.parts {
+		parts[p.about] = append(parts[p.about], p)
+	}
+	return parts
+}
+
 func (r *reader) add(p QueuePart) {
-	if p.matter.IsZero() {
-		p.matter = p.ownMatter()
-	}
-	var a state.Alert
-	if id, carried := r.carriers[p.mark]; carried {
-		a = r.latest(id)
-		p.carried, p.carriedIn, p.Stage, p.TakenBy = true, a.Matter(), a.Stage, takerOf(a)
-	}
-	if a.Exercise == "" { // a marked carrier outlasts its exercise, and its parts stay with it
-		p = r.afterExercise(p)
+	if p.about.IsZero() {
+		p.about = matter.About(p.Object, p.Key, p.Exercise)
 	}
 	r.parts = append(r.parts, p)
-}
-
-// latest returns an alert, or the one that continues it untaken. It is zero if retention has deleted that.
-func (r *reader) latest(id fusion.ID) state.Alert {
-	a, known := r.followed[id]
-	if !known {
-		if a, _ = r.view.Alert(id); a.AckedBy == "" && !a.Into.IsZero() {
-			a = r.latest(a.Into)
-		}
-		r.followed[id] = a
-	}
-	return a
-}
-
-func takerOf(a state.Alert) string { return cmp.Or(a.AckedBy, a.ClearedBy) }
-
-// isRecent reports whether something came late enough to climb. A start in the future is that of a wrong clock.
-func (r *reader) isRecent(since state.Millis) bool {
-	return since >= r.began-beforeCarrying || r.began > r.Now
 }
 
 // nameOf names a unit. Another site's has that site's name before its own, since it may have a namesake here.
@@ -128,7 +87,31 @@ func (r *reader) nameOf(n fusion.Number) string {
 
 func (r *reader) darkSites() error {
 	for _, x := range r.Dark {
-		r.add(QueuePart{Kind: DarkSite, Object: SiteObject, Key: strconv.Itoa(int(x.Site)), Who: x.Name, Since: x.Since})
+		r.add(QueuePart{Kind: DarkSite, Object: SiteObject, Key: strconv.Itoa(int(x.Site)), Who: x.Name,
+			Since: x.Since})
 	}
 	return nil
+}
+
+func (r *reader) deadlines() error {
+	chains, err := r.view.ReportChains()
+	for _, ch := range chains {
+		add := func(step string, due state.Millis) {
+			r.add(QueuePart{Kind: Deadline, Object: IncidentObject, Key: ch.Incident.String(), Since: ch.Began,
+				Incident: ch.Incident, Words: ch.Title, Step: step, Due: due, Exercise: ch.Exercise,
+				about: matter.AboutIncident(ch.Incident)})
+		}
+		if ch.PhoneDue != 0 {
+			add("phone", ch.PhoneDue)
+		}
+		if drafted := !ch.Draft.IsZero() && !ch.Closed; drafted {
+			add("unsigned", ch.Due)
+		} else if ch.Due != 0 {
+			add("written", ch.Due)
+		}
+		if ch.ReceiptDue != 0 {
+			add("receipt", ch.ReceiptDue)
+		}
+	}
+	return err
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/matter"
 )
 
 func (r *reader) orders() error {
@@ -52,7 +53,7 @@ func (r *reader) signoffs() error {
 	requests, err := r.view.Signoffs()
 	for _, x := range requests {
 		p := QueuePart{Kind: Signoff, Object: SignoffObject, Key: x.ID.String(), Since: x.At, Words: x.Title,
-			Exercise: x.Exercise, matter: matterOf(NoticeObject, x.CallList().String(), x.Exercise)} // with its signers' calls
+			Exercise: x.Exercise, about: matter.About(NoticeObject, x.CallList().String(), x.Exercise)} // with its signers' calls
 		if x.Notice != nil {
 			p.Colour = x.Notice.Colour
 		}
@@ -83,7 +84,7 @@ func (r *reader) addNotice(id fusion.ID) error {
 	}
 	p := QueuePart{Kind: Unconfirmed, Object: NoticeObject, Key: id.String(), Since: n.At, Words: n.Title,
 		Count: open, Total: tally.Listed, Colour: n.Colour, Exercise: n.Exercise}
-	if p.matter, err = r.matterOfNotice(n); err != nil {
+	if p.about, err = r.aboutNotice(n); err != nil {
 		return err
 	}
 	if n.Kind != state.WarningExpired { // nobody is called for an expiry
@@ -96,12 +97,12 @@ func (r *reader) addNotice(id fusion.ID) error {
 	return nil
 }
 
-// matterOfNotice puts a call list with the order or the warning that it is for.
-func (r *reader) matterOfNotice(n state.Notice) (fusion.ID, error) {
+// aboutNotice puts a call list with the order or the warning that it is for.
+func (r *reader) aboutNotice(n state.Notice) (fusion.ID, error) {
 	order, err := r.view.OrderOfCallList(n)
 	key := order.String()
 	if i := slices.IndexFunc(r.parts, func(p QueuePart) bool { return p.Object == OrderObject && p.Key == key }); i >= 0 {
-		return r.parts[i].matter, err
+		return r.parts[i].about, err
 	}
-	return matterOf(NoticeObject, cmp.Or(n.About, n.ID).String(), n.Exercise), err
+	return matter.About(NoticeObject, cmp.Or(n.About, n.ID).String(), n.Exercise), err
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/matter"
 )
 
 // checkEvery is how often the leader looks at the queue.
@@ -74,7 +75,7 @@ func (w *Watch) Check(ctx context.Context, now time.Time) error {
 	x.tidy()
 	w.seen = x.seen
 	for _, s := range x.steps {
-		err = errors.Join(err, w.record.Write(ctx, s.command, fusion.ID{}, s.payload))
+		err = errors.Join(err, w.record.Write(ctx, s.command, s.id, s.payload))
 	}
 	return err
 }
@@ -86,6 +87,9 @@ type round struct {
 	upgraded         bool
 	calls            []state.CallRecord
 	reader           *reader
+	parts            []QueuePart // of all open matters, and the emergency calls that wait
+	open             []state.Alert
+	carried          map[fusion.ID]fusion.ID // the carrier of each mark
 	copies           []state.QuietCopy
 	seenBefore, seen map[fusion.ID]state.Millis
 	steps            []step
@@ -94,19 +98,32 @@ type round struct {
 type step struct {
 	command command.Type
 	payload any
+	id      fusion.ID // zero: any
 }
 
 func (x *round) read(v *state.View) (err error) {
 	if x.upgraded, err = v.Upgraded(); err != nil {
 		return err
 	}
-	if x.reader, err = readClimbing(v, Live{Now: x.now, Calls: x.calls}); err == nil {
-		x.copies, err = v.QuietCopies()
+	if x.reader, err = newReader(v, Live{Now: x.now}); err != nil {
+		return err
 	}
-	return err
+	for _, m := range matter.Open(x.reader.source) {
+		x.parts = append(x.parts, x.reader.partsOf(m)...)
+	}
+	for _, c := range x.calls {
+		x.parts = append(x.parts, x.reader.emergencyCall(c))
+	}
+	var errs [3]error
+	x.open, errs[0] = v.OpenAlerts()
+	x.carried, errs[1] = v.CarriedParts()
+	x.copies, errs[2] = v.QuietCopies()
+	return cmp.Or(x.reader.source.Failed(), cmp.Or(errs[:]...))
 }
 
-func (x *round) write(t command.Type, payload any) { x.steps = append(x.steps, step{t, payload}) }
+func (x *round) write(t command.Type, payload any) {
+	x.steps = append(x.steps, step{command: t, payload: payload})
+}
 
 // age returns how long something has waited. If a clock that was ahead has dated it, it counts from when we saw it.
 func (x *round) age(id fusion.ID, since state.Millis) time.Duration {
@@ -116,8 +133,8 @@ func (x *round) age(id fusion.ID, since state.Millis) time.Duration {
 
 // tidy deletes the marks of the parts that no longer wait.
 func (x *round) tidy() {
-	stale := maps.Clone(x.reader.carriers)
-	for _, p := range x.reader.parts {
+	stale := maps.Clone(x.carried)
+	for _, p := range x.parts {
 		delete(stale, p.mark)
 	}
 	if marks := slices.Collect(maps.Keys(stale)); len(marks) > 0 || x.reader.began == 0 {

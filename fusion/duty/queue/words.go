@@ -18,6 +18,9 @@ const (
 	unreadOctets   = state.MaxText - 1000 // of all those together; the record needs room to merge two versions
 )
 
+// unmarkedNote follows the words of a part that has lost its mark: "sent during the exercise, please verify".
+const unmarkedNote = "（演练期间发出，请核实）"
+
 // distressWords has a line for each part. The record shortens a text that is too long.
 func distressWords(parts []QueuePart) string {
 	var lines []string

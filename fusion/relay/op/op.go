@@ -90,6 +90,8 @@ const (
 	VouchedReached   Type = 95 // the sites to which the sender has passed on such a message
 	SignaturesSummed Type = 96 // who has signed a message, in place of their receipts
 
+	MatterTold Type = 165 // who is handling a call for help, and how it has ended
+
 	EnvelopePassed Type = 155 // a letter from a stick, which the sender can't read
 
 	UnitsDefined Type = 97 // several units of the sender

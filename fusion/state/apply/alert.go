@@ -158,8 +158,12 @@ func (c *Change) ackAlert(x state.AlertChange) error {
 
 func (c *Change) clearAlert(x state.AlertChange) error {
 	a, err := c.alert(x.ID)
-	if err != nil || a.State == state.AlertCleared {
+	if err != nil {
 		return err
+	}
+	if a.State == state.AlertCleared {
+		c.Rules.On.AlertEndedAgain.Run(c, x)
+		return nil
 	}
 	if err := cmp.Or(state.CheckText(x.Result), a.CheckSeen(x)); err != nil {
 		return err
@@ -169,6 +173,19 @@ func (c *Change) clearAlert(x state.AlertChange) error {
 	c.relayAlert(a)
 	c.saveAlert(a)
 	return nil
+}
+
+// TakeAlert acknowledges an alert beside the command's own work, and returns it.
+func (c *Change) TakeAlert(id fusion.ID) state.Alert {
+	defer func(target string) { c.Target = target }(c.Target)
+	_ = c.ackAlert(state.AlertChange{ID: id}) // if it is refused, the alert goes on sounding
+	a, _ := c.alert(id)
+	return a
+}
+
+// EndAlert clears an alert with a result that the caller has checked.
+func (c *Change) EndAlert(id fusion.ID, result string) {
+	_ = c.clearAlert(state.AlertChange{ID: id, Result: result}) // fails only if retention has deleted it
 }
 
 // escalateAlert raises the stage of an alert that nobody has taken.

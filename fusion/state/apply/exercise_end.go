@@ -12,7 +12,7 @@ func (c *Change) cleanUpExercise(x state.Exercise) {
 	target := c.Target // clearAlert overwrites the audit entry's target
 	for _, id := range scriptedAlerts(c, x.ID) {
 		if c.Roomy() { // the command may still write more
-			_ = c.clearAlert(state.AlertChange{ID: id, Result: state.EndedWithExercise}) // fails only if retention has deleted it
+			c.EndAlert(id, state.EndedWithExercise)
 		}
 	}
 	c.Target = target

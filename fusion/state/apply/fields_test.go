@@ -30,6 +30,7 @@ var opFieldsSince = map[string]uint32{
 	"op 155":       state.ClusterVersion,
 	"op 145 4":     state.ClusterVersion,
 	"op 145 5":     state.ClusterVersion,
+	"op 165":       state.ClusterVersion,
 	"op 160":       state.ClusterVersion,
 	"op 89 1 1 15": state.ClusterVersion, // never sent: see forOtherSites
 }

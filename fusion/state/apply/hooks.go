@@ -19,6 +19,7 @@ type Hooks struct {
 	AuthorOfAnswer func(*Change, state.MessageOp, *op.Op) (string, error)
 
 	AlertEnded      hook[state.Alert]
+	AlertEndedAgain hook[state.AlertChange]      // somebody clears one that is cleared already
 	OrderCalledOff  pair[state.RollCall, string] // with the call-off's text
 	CallOffGoesOn   hook[state.RollCall]         // repeated in later commands until all is done
 	IncidentChanged pair[state.Incident, uint8]  // with its level before
@@ -68,6 +69,9 @@ type Hooks struct {
 	EarlierRules func(c *Change, version uint32) EarlierRules
 	// ReturnEvidence sends a restored site a part of a notice's list, and returns the first unit that is left.
 	ReturnEvidence func(*Change, PendingReturn) fusion.Number
+
+	// Finishing gets the events of each command that isn't refused, when it has done all else.
+	Finishing hook[[]state.Event]
 
 	// These go on with work for which earlier commands had no room.
 	Rerouting, Voiding, Asking, Idle step

@@ -107,6 +107,7 @@ func (m *Machine) apply(tx kv.Tx, cmd command.Command) (state.Result, []state.Ev
 	err := m.commands[cmd.Type].run(c)
 	if err == nil {
 		c.unblockHandedIn()
+		m.On.Finishing.Run(c, c.events)
 		err = c.finishCommand(nil)
 	}
 	if refusal := (*fusion.Error)(nil); c.Failed() == nil && errors.As(err, &refusal) {

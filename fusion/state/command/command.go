@@ -282,6 +282,11 @@ const (
 	CarriedTidy Type = 846 // state.CarriedTidying
 	CopyWake    Type = 847 // state.IDKey: an alert of which this site has a quiet copy
 
+	MatterTake Type = 920 // matter.Deed
+	MatterPass Type = 921 // matter.Deed
+	MatterEnd  Type = 922 // matter.Deed
+	MatterSafe Type = 923 // matter.Deed
+
 	LimitedCAAdd    Type = 630 // state.LimitedCA
 	PersonStatusSet Type = 620 // state.PersonStatus
 	SupportHandle   Type = 621 // state.SupportHandling

@@ -5,6 +5,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/matter"
 	"github.com/guantong-net/guantong/fusion/state/search"
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
@@ -134,6 +135,8 @@ func dutyLayouts() []recordLayout {
 		{table.Plan, "i", renumbered[state.Inject]},
 		{table.Plan, "D NUMBER", nil},
 		{table.Signoff, "", renumbered[state.Signoff]},
+		{table.Matter, "m", renumbered[matter.Matter]},
+		{table.MatterEnded, "", nil},
 		{table.Report, "r", renumbered[state.Report]},
 		{table.Report, "c", renumbered[state.ReportChain]},
 		{table.Report, "s", renumbered[state.ReportRules]},

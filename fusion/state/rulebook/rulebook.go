@@ -8,6 +8,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/apply/drawings"
 	"github.com/guantong-net/guantong/fusion/state/apply/logins"
 	"github.com/guantong-net/guantong/fusion/state/apply/lookups"
+	"github.com/guantong-net/guantong/fusion/state/apply/matters"
 	"github.com/guantong-net/guantong/fusion/state/apply/notices"
 	"github.com/guantong-net/guantong/fusion/state/apply/partners"
 	"github.com/guantong-net/guantong/fusion/state/apply/people"
@@ -89,4 +90,5 @@ var Current = apply.NewMachine(
 	apps.StreamKeySubject(),
 	sites.EnvelopeSubject(),
 	migrate.Subject(),
+	matters.Subject(),
 )

@@ -268,6 +268,9 @@ const (
 	Arrival    kv.Table = 0xB3 // "a", ID → WarningArrival; its state, when it came, ID → nothing
 	AlertEnded kv.Table = 0xFD // when it was cleared, ID → nothing; see apply/alert.go
 	NoticeList kv.Table = 0x92 // ID, then see recipient_list.go
+
+	Matter      kv.Table = 0x9A // see matter/store.go
+	MatterEnded kv.Table = 0x9B // time of its end, ID
 )
 
 // A tag follows the octet of a table that holds several kinds of record. These tags are used in several places.

@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"path"
 	"strings"
 	"testing"
 )
@@ -131,17 +132,23 @@ func (s surface) tuple(t *types.Tuple) string {
 	return strings.Join(each, ",")
 }
 
+// releasedAs lists the types that have moved. Their released names are aliases, so users' programs still compile.
+var releasedAs = map[string]string{"fusion/state/matter.Kind": "fusion/duty/queue.Kind"}
+
 func (s surface) named(t *types.Named) string {
 	p := t.Obj().Pkg()
 	if p == nil {
 		return t.Obj().Name()
 	}
 	subject := short(p) + "." + t.Obj().Name()
+	name := p.Name() + "." + t.Obj().Name()
+	if alias, hasMoved := releasedAs[subject]; hasMoved {
+		subject, name = alias, path.Base(alias)
+	}
 	if _, noted := s[subject]; !noted && strings.HasPrefix(p.Path(), module) && t.Obj().Exported() {
 		s[subject] = nil // a type may reach itself
 		s[subject] = s.members(t.Origin())
 	}
-	name := p.Name() + "." + t.Obj().Name()
 	for argument := range t.TypeArgs().Types() {
 		name += "[" + s.spell(argument) + "]"
 	}

@@ -99,19 +99,31 @@ func (s *Site) Do(t command.Type, payload any) fusion.ID {
 }
 
 // Try applies a command that may be refused.
-func (s *Site) Try(t command.Type, payload any) (id fusion.ID, _ error) {
-	copy(id[:], s.Key[ed25519.SeedSize:])
-	binary.BigEndian.PutUint64(id[8:], s.commands+1)
-	return id, s.apply(id, t, payload)
+func (s *Site) Try(t command.Type, payload any) (fusion.ID, error) {
+	return s.TryAs(dispatcher, fusion.ID{}, t, payload)
+}
+
+// dispatcher is the user who gives the commands, unless a test names another.
+const dispatcher = "zhiban"
+
+// TryAs is Try for a given user, and with a given ID unless that is zero.
+func (s *Site) TryAs(user string, id fusion.ID, t command.Type, payload any) (fusion.ID, error) {
+	if id.IsZero() {
+		copy(id[:], s.Key[ed25519.SeedSize:])
+		binary.BigEndian.PutUint64(id[8:], s.commands+1)
+	}
+	return id, s.apply(user, id, t, payload)
 }
 
 // DoAs is Do with a given ID.
-func (s *Site) DoAs(id fusion.ID, t command.Type, payload any) { s.net.fail(s.apply(id, t, payload)) }
+func (s *Site) DoAs(id fusion.ID, t command.Type, payload any) {
+	s.net.fail(s.apply(dispatcher, id, t, payload))
+}
 
-func (s *Site) apply(id fusion.ID, t command.Type, payload any) error {
+func (s *Site) apply(user string, id fusion.ID, t command.Type, payload any) error {
 	at := s.net.Now.Add(s.ClockAhead).UnixMilli()
 	s.commands, s.stamp = s.commands+1, max(s.stamp+1, uint64(at)<<16)
-	cmd, err := command.New(t, id, s.stamp, at, "zhiban", payload)
+	cmd, err := command.New(t, id, s.stamp, at, user, payload)
 	if err != nil {
 		return err
 	}

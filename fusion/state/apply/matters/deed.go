@@ -1,0 +1,108 @@
+package matters
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/matter"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/table"
+)
+
+// onMatter finds the matter of a deed, and stores it afterwards.
+func onMatter(
+	run func(*apply.Change, *matter.Book, *matter.Matter, matter.Deed) error,
+) func(*apply.Change, matter.Deed) error {
+	return func(c *apply.Change, d matter.Deed) error {
+		b := bookOf(c)
+		closeBook(c, b) // it catches up, if it is behind
+		m := b.Matter(d)
+		if m == nil {
+			return refuse.Missing("matter_unknown", "no matter %s", d.Matter)
+		}
+		err := run(c, b, m, d)
+		if c.Target = m.ID.String(); err == nil {
+			closeBook(c, b)
+		}
+		return err
+	}
+}
+
+// take covers the parts that have no command of their own for it: see dispatch.Matters.
+func take(c *apply.Change, b *matter.Book, m *matter.Matter, d matter.Deed) error {
+	if m.State != matter.Ended {
+		b.Take(m, c.Cmd.By, d.News)
+	}
+	return nil
+}
+
+func pass(c *apply.Change, b *matter.Book, m *matter.Matter, d matter.Deed) error {
+	to, err := c.User(d.To)
+	switch {
+	case err != nil:
+		return err
+	case to.Disabled || !to.Dispatches():
+		return refuse.Bad("not_a_dispatcher", "%s is no dispatcher", d.To)
+	case m.State != matter.Taken:
+		return refuse.Conflict("matter_not_taken", "only a matter that is taken can be passed on")
+	}
+	c.Detail = m.TakenBy + " to " + d.To
+	b.Hand(m, d.To)
+	return nil
+}
+
+func end(c *apply.Change, b *matter.Book, m *matter.Matter, d matter.Deed) error {
+	if err := cmp.Or(state.CheckText(d.Result), m.CheckSeen(d.News)); err != nil {
+		return err
+	}
+	isOpenAlert := func(p matter.Part) bool { return p.Object == matter.AlertObject && !p.Over }
+	for _, p := range m.Parts {
+		if isOpenAlert(p) {
+			c.EndAlert(p.ID, d.Result)
+		}
+	}
+	addResult(c, m, d.Result, slices.ContainsFunc(m.Parts, isOpenAlert))
+	b.End(m, matter.Result{By: c.Cmd.By, At: c.At(), Text: d.Result})
+	return nil
+}
+
+// addResult keeps a result, and writes it into the duty log unless an alert brings it there.
+func addResult(c *apply.Change, m *matter.Matter, text string, isInAlert bool) {
+	isSame := func(r matter.Result) bool { return r.By == c.Cmd.By && r.Text == text }
+	if slices.ContainsFunc(m.Results, isSame) {
+		return
+	}
+	m.AddResult(matter.Result{By: c.Cmd.By, At: c.At(), Text: text})
+	if isInAlert {
+		return
+	}
+	unit, _ := kv.Get[state.Unit](c, table.Unit.Of(m.Unit))
+	incident, _ := kv.Get[state.Incident](c, table.Incident.OfID(m.Incident))
+	line := "办结" + inChinese[m.Kind] // "ended:"
+	if about := cmp.Or(unit.Label(), incident.Title); about != "" {
+		line += "（" + about + "）"
+	}
+	if text != "" {
+		line += "：" + text
+	}
+	c.PutEntry(state.Entry{ID: c.OpID("result"), At: c.At(), Kind: state.NoteEntry, By: c.Cmd.By, Text: line,
+		Position: m.Position, Exercise: m.Exercise})
+}
+
+// inChinese has the duty log's word for each kind of matter.
+var inChinese = map[matter.Kind]string{
+	matter.SOS: "求救", matter.Plea: "疑似求救", matter.Casualties: "伤亡报告", matter.Zone: "危险区告警",
+	matter.Support: "支援请求", matter.CallOff: "未送达的解除令", matter.Text: "消息", matter.MissedCall: "未接来电",
+	matter.Report: "报告",
+}
+
+// saySafe leaves the decision to a dispatcher, since a caller may be mistaken or confused.
+func saySafe(c *apply.Change, _ *matter.Book, m *matter.Matter, _ matter.Deed) error {
+	if m.State != matter.Ended && m.Safe == 0 {
+		m.Safe = c.At()
+	}
+	return nil
+}

@@ -1,0 +1,258 @@
+package matter
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/table"
+)
+
+// Book changes matters within one command. It decides about them only in Close, so that an alert and the one that
+// replaces it don't end a matter in between.
+type Book struct {
+	store *kv.Overlay
+	view  *state.View // of the store
+	site  state.Site
+	now   state.Millis
+
+	inMemory bool // nothing is stored, so there is no limit
+	behind   bool
+	loaded   map[fusion.ID]*Matter
+	changes  []*Change // one for each loaded matter, in the order of loading
+}
+
+// Change is a matter before and after a command. Before is zero for a new one.
+type Change struct {
+	Before, After Matter
+	Gone          bool // it has ended with nothing worth keeping
+}
+
+// NewBook begins the work of a command. view shows the store.
+func NewBook(store *kv.Overlay, view *state.View, now state.Millis) *Book {
+	site, _ := kv.Get[state.Site](store, table.Site.Key())
+	return &Book{store: store, view: view, site: site, now: now}
+}
+
+// Matter returns a matter for changing it, or nil. A deed's part finds it too.
+func (b *Book) Matter(d Deed) *Matter {
+	if m := b.load(d.Matter); m != nil {
+		return m
+	}
+	m, _ := b.find(cmp.Or(d.Part, d.Matter))
+	return m
+}
+
+func (b *Book) load(id fusion.ID) *Matter {
+	if m, known := b.loaded[id]; known || id.IsZero() {
+		return m
+	}
+	stored, there := kv.Get[Matter](b.store, matterKey(id))
+	if !there {
+		return nil
+	}
+	own := stored // other readers share the slices of a decoded record
+	own.Parts, own.Results = slices.Clone(own.Parts), slices.Clone(own.Results)
+	return b.keep(&Change{Before: stored, After: own})
+}
+
+func (b *Book) keep(c *Change) *Matter {
+	if b.loaded == nil {
+		b.loaded = map[fusion.ID]*Matter{}
+	}
+	b.loaded[c.After.ID], b.changes = &c.After, append(b.changes, c)
+	return &c.After
+}
+
+// find returns the latest matter that has a part, and the part's index there.
+func (b *Book) find(part fusion.ID) (*Matter, int) {
+	if m := b.load(kv.IDAt(b.store, partKey(part))); m != nil {
+		if i := m.indexOf(part); i >= 0 {
+			return m, i
+		}
+	}
+	return nil, 0
+}
+
+func (b *Book) openAbout(about fusion.ID) *Matter {
+	if m := b.load(kv.IDAt(b.store, aboutKey(about))); m != nil && m.State != Ended {
+		return m
+	}
+	return nil
+}
+
+// open makes a matter. Its ID follows from its first part, so that a node without a quorum finds the same one.
+func (b *Book) open(m Matter, first fusion.ID) *Matter {
+	m.ID, m.State = first.Derive("matter"), Waiting
+	if b.inMemory { // the first part changes from one reading to the next
+		m.ID = m.About
+	}
+	for b.loaded[m.ID] != nil || kv.Has(b.store, matterKey(m.ID)) {
+		m.ID = m.ID.Derive(fmt.Sprint("again ", b.now))
+	}
+	b.store.Set(aboutKey(m.About), m.ID[:])
+	return b.keep(&Change{After: m})
+}
+
+// MaxParts limits a matter, which is written whole at each change. Further ones that are owed open another matter.
+const MaxParts = 100
+
+// makeRoom forgets the oldest part that is done with, if the matter is full. It reports whether another one fits.
+func (b *Book) makeRoom(m *Matter) bool {
+	if i := slices.IndexFunc(m.Parts, func(p Part) bool { return !p.IsOwed() }); len(m.Parts) >= MaxParts && i >= 0 {
+		b.remove(m, i)
+	}
+	return len(m.Parts) < MaxParts
+}
+
+func (b *Book) add(m *Matter, p Part) {
+	if !p.IsOwnCarrier() && (p.Unread || p.IsOwed()) {
+		m.News++
+	}
+	p.N = m.News
+	m.Parts = append(m.Parts, p)
+	b.store.Set(partKey(p.ID), m.ID[:])
+}
+
+func (b *Book) remove(m *Matter, i int) {
+	forgetPart(b.store, m.ID, m.Parts[i])
+	m.Parts = slices.Delete(m.Parts, i, i+1)
+}
+
+// Hand makes a user the one who answers for a matter.
+func (b *Book) Hand(m *Matter, user string) {
+	if m.TakenBy == user {
+		return
+	}
+	m.TakenBy, m.TakenAt, m.Position = user, b.now, 0
+	for _, p := range kv.List[state.Position](b.store, table.Position.Key()) {
+		if p.Occupant == user {
+			m.Position = p.Number
+		}
+	}
+}
+
+// Take notes that a user has seen a matter up to a count of news. Parts whose objects note that themselves, such as
+// alerts and texts, follow those.
+func (b *Book) Take(m *Matter, user string, news int) {
+	for i := range m.Parts {
+		if p := &m.Parts[i]; p.N <= news && b.isReadInMatter(*p) {
+			if p.Unread = false; !p.Over && p.Object != AlertObject {
+				p.TakenBy = cmp.Or(p.TakenBy, user)
+			}
+		}
+	}
+	if m.TakenBy == "" && slices.ContainsFunc(m.Parts, func(p Part) bool { return p.TakenBy == user }) {
+		b.Hand(m, user)
+	}
+}
+
+func (b *Book) isReadInMatter(p Part) bool {
+	return p.Kind == MissedCall || p.Kind == CallOff || p.Kind == Said || (p.Far && p.Kind == Casualties) ||
+		b.objectOf(p) == nil
+}
+
+// End ends all of a matter. The caller ends its alerts. A matter that has ended keeps a second result too.
+func (b *Book) End(m *Matter, r Result) {
+	for i := range m.Parts {
+		m.Parts[i].Over, m.Parts[i].Unread = true, false
+	}
+	if m.AddResult(r); m.TakenBy == "" {
+		b.Hand(m, r.By)
+	}
+}
+
+// Told is what another site has done about a part that it has too.
+type Told struct {
+	TakenBy string
+	Result  Result // By is empty unless the matter has ended there
+	Safe    bool
+}
+
+// Hear notes what another site tells of a part, if mayTell allows it. What nobody here has read stays until they have.
+func (b *Book) Hear(part fusion.ID, t Told, mayTell func(Part) bool) {
+	m, i := b.find(part)
+	if m == nil || !mayTell(m.Parts[i]) {
+		return
+	}
+	if p := &m.Parts[i]; p.Object != AlertObject {
+		p.TakenBy, p.Over = cmp.Or(p.TakenBy, t.TakenBy), p.Over || t.Result.By != ""
+	}
+	if t.Result.By != "" {
+		m.AddResult(t.Result)
+	}
+	if t.TakenBy != "" && m.State != Ended && (m.TakenBy == "" || siteOf(m.TakenBy) == siteOf(t.TakenBy)) {
+		b.Hand(m, t.TakenBy)
+	}
+	if t.Safe && m.Safe == 0 && m.State != Ended && !m.hasGraveAfter(i) {
+		m.Safe = b.now
+	}
+}
+
+func siteOf(user string) string {
+	_, site, _ := strings.Cut(user, "@")
+	return site
+}
+
+// Close stores the matters that have changed, and returns them. If the book has fallen behind, it first catches up as
+// far as the command has room.
+func (b *Book) Close() (changed []Change) {
+	if b.behind || IsBehind(b.store) {
+		b.catchUp()
+	}
+	for i := 0; i < len(b.changes); i++ { // settling may open a matter
+		c := b.changes[i]
+		if b.settle(&c.After); !reflect.DeepEqual(c.Before, c.After) {
+			c.Gone = c.After.State == Ended && len(c.After.Results) == 0 && !slices.ContainsFunc(c.After.Parts, Part.risksLife)
+			save(b.store, *c)
+			changed = append(changed, *c)
+		}
+	}
+	b.loaded, b.changes = nil, nil
+	return changed
+}
+
+// settle gives an open matter the kind and the state that follow from its parts.
+func (b *Book) settle(m *Matter) {
+	if m.State == Ended {
+		return
+	}
+	isGrave := func(p Part) bool { return p.risksLife() && p.IsOwed() }
+	if slices.ContainsFunc(m.Parts, Part.risksLife) && !slices.ContainsFunc(m.Parts, isGrave) {
+		b.splitOff(m)
+	} else if !slices.ContainsFunc(m.Parts, isGrave) && slices.ContainsFunc(m.Parts, Part.IsOwed) {
+		for i := len(m.Parts) - 1; i >= 0; i-- {
+			if !m.Parts[i].IsOwed() {
+				b.remove(m, i)
+			}
+		}
+	}
+	m.Kind = cmp.Or(m.Lead().Kind, m.Kind)
+	switch {
+	case !slices.ContainsFunc(m.Parts, Part.IsOwed):
+		m.State, m.Ended = Ended, b.now
+	case m.TakenBy == "" || slices.ContainsFunc(m.Parts, Part.Sounds):
+		m.State = Waiting
+	default:
+		m.State = Taken
+	}
+}
+
+// splitOff moves the texts and calls that are still owed out of a matter whose danger is over, so that it can end.
+func (b *Book) splitOff(m *Matter) {
+	var rest *Matter
+	for _, p := range m.Parts {
+		if p.IsOwed() {
+			if rest == nil {
+				rest = b.open(Matter{About: m.About, Unit: m.Unit, Incident: m.Incident, Exercise: m.Exercise, Opened: p.Since}, p.ID)
+			}
+			b.add(rest, p)
+		}
+	}
+	m.Parts = slices.DeleteFunc(m.Parts, Part.IsOwed)
+}
