@@ -38,7 +38,6 @@ var pageFiles = strings.Fields(`
 
 // deviceFiles show a device its latest chatter.
 var deviceFiles = strings.Fields(`
-	clients/api/tak_guest.go
 	fusion/inbox/backlog.go fusion/partner/see_groups.go`)
 
 func TestOnlyPagesAskForALimitedList(t *testing.T) {

@@ -50,7 +50,8 @@ func (s *fixRoutes) listFixes(r *http.Request) (page[state.Fix], error) {
 		if seesOthers = vis.SeesAll() || len(mates) > 0; vis.SeesAll() {
 			return v.Fixes()
 		}
-		return fixesOf(v, slices.AppendSeq(append([]fusion.Number{vis.Unit.Number}, vis.Helped...), maps.Keys(mates)))
+		units := slices.AppendSeq(append([]fusion.Number{vis.Unit.Number}, vis.Helped...), maps.Keys(mates))
+		return dispatch.FixesOf(v, units)
 	})
 	if err != nil {
 		return page[state.Fix]{}, err
@@ -59,19 +60,6 @@ func (s *fixRoutes) listFixes(r *http.Request) (page[state.Fix], error) {
 		s.watchLocations()
 	}
 	return pageByQuery(r, list, fixRow)
-}
-
-// fixesOf lists the known locations of some units, by number.
-func fixesOf(v *state.View, units []fusion.Number) (list []state.Fix, _ error) {
-	slices.Sort(units)
-	for _, n := range slices.Compact(units) {
-		if f, err := v.Fix(n); err == nil {
-			list = append(list, f)
-		} else if fusion.FaultOf(err) != fusion.NotFound {
-			return nil, err
-		}
-	}
-	return list, nil
 }
 
 // listOneFix reads no group's members, since thousands of them may ask after an alert.
@@ -88,7 +76,7 @@ func (s *fixRoutes) listOneFix(r *http.Request) (page[state.Fix], error) {
 		if err = cmp.Or(q.err, err); err != nil || !sees {
 			return pageOf[state.Fix](nil), err
 		}
-		list, err := fixesOf(v, []fusion.Number{unit})
+		list, err := dispatch.FixesOf(v, []fusion.Number{unit})
 		return pageOf(list), err
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/guantong-net/guantong/clients/account"
+	"github.com/guantong-net/guantong/clients/appaccount"
 	"github.com/guantong-net/guantong/clients/dutyroom"
 	"github.com/guantong-net/guantong/clients/enrolment"
 	"github.com/guantong-net/guantong/clients/participant"
@@ -119,7 +120,7 @@ type parts struct {
 	reviews     *reviews
 	archive     *recordingArchive
 	mumbleLinks *mumbleLinks
-	appAccounts *appAccounts
+	appAccounts *appaccount.Accounts
 	pictures    *pictures.Deps
 	hub         *hub
 }
@@ -144,9 +145,10 @@ func (s *Server) joinParts() {
 	s.reviews = &reviews{base: b, deliveries: rules.deliveries}
 	s.archive = &recordingArchive{recordings: d.Recordings, others: d.Others, forwarder: s.forwarder, node: cfg.Node}
 	s.mumbleLinks = &mumbleLinks{nodes: s.nodes, mumbleAddress: cfg.Mumble}
-	s.appAccounts = &appAccounts{base: b, guesses: s.dispatch.Guesses, phoneQuota: s.dispatch.PhoneQuota,
-		connectedPhones: d.Phones, presence: d.Presence, inboxes: s.inboxes, partnerGate: d.Partners,
-		poster: s.dispatch.Poster, partners: rules.partners, watchLocations: d.WatchLocations, takGateway: cfg.TAK}
+	s.appAccounts = &appaccount.Accounts{Deps: appaccount.Deps{Record: b.record, Viewer: b.viewer, Committer: b.commit,
+		Auditor: b.audit, Guesses: s.dispatch.Guesses, PhoneQuota: s.dispatch.PhoneQuota, Poster: s.dispatch.Poster,
+		Inboxes: s.inboxes, Connected: d.Phones, Presence: d.Presence, PartnerGate: d.Partners,
+		CheckCurrent: rules.partners.CheckCurrent, WatchLocations: d.WatchLocations, NewID: b.newID, Now: b.now}}
 	s.pictures = &pictures.Deps{Switch: d.Video, Media: d.Pictures, Go: s.tasks.Go}
 	speech := participant.Deps{Talks: d.Talks, Media: d.Media, NewID: d.NewID, Go: s.tasks.Go,
 		Stray: s.counters.strayPackets.Inc}

@@ -124,12 +124,12 @@ func (s *Server) Overloaded() bool { return s.storm.overload.On() }
 
 // MumbleLogIn implements mumble.Deps.LogIn.
 func (s *Server) MumbleLogIn(ctx context.Context, secret, remote string) (mumble.Account, error) {
-	return s.appAccounts.mumbleLogIn(ctx, secret, remote)
+	return s.appAccounts.MumbleLogIn(ctx, secret, addressOf(remote))
 }
 
 // TAKLogIn implements tak.Deps.LogIn.
 func (s *Server) TAKLogIn(ctx context.Context, id fusion.ID, remote string) (tak.Account, error) {
-	return s.appAccounts.takLogIn(ctx, id, remote)
+	return s.appAccounts.TAKLogIn(ctx, id, addressOf(remote))
 }
 
 // RefusedLogins lists the users who were refused within a day, and haven't logged in since.

@@ -22,11 +22,7 @@ import (
 )
 
 // TAKGateway is this node's Cursor-on-Target server.
-type TAKGateway struct {
-	*tak.Gateway
-
-	shared sharedByTAK
-}
+type TAKGateway struct{ *tak.Gateway }
 
 // takRoutes enrols TAK apps and feeds.
 type takRoutes struct {

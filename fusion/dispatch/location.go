@@ -2,6 +2,7 @@ package dispatch
 
 import (
 	"context"
+	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/input"
@@ -30,4 +31,17 @@ func (l *Locations) Report(ctx context.Context, a *Actor, id fusion.ID, f state.
 	}
 	f.Exercise = "" // a client doesn't choose the exercise's mark
 	return l.commit.Propose(ctx, a, id, command.FixSet, f)
+}
+
+// FixesOf lists the known locations of some units, by number.
+func FixesOf(v *state.View, units []fusion.Number) (list []state.Fix, _ error) {
+	slices.Sort(units)
+	for _, n := range slices.Compact(units) {
+		if f, err := v.Fix(n); err == nil {
+			list = append(list, f)
+		} else if fusion.FaultOf(err) != fusion.NotFound {
+			return nil, err
+		}
+	}
+	return list, nil
 }

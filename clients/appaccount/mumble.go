@@ -1,4 +1,4 @@
-package api
+package appaccount
 
 import (
 	"cmp"
@@ -23,10 +23,10 @@ import (
 // mumbleAccount implements mumble.Account. An app is treated like an enrolled phone: it has its limits, and none
 // of its user's rights.
 type mumbleAccount struct {
-	accounts *appAccounts
+	accounts *Accounts
 	device   fusion.ID
-	remote   string
-	vis      atomic.Pointer[visibility] // as of the last Profile
+	address  string
+	vis      atomic.Pointer[dispatch.Visibility] // as of the last Profile
 }
 
 var errMumbleEnded = fusion.E(fusion.NotAllowed, "mumble_device_unknown", "this device is unknown, or has ended")
@@ -40,21 +40,21 @@ func endedIfMissing(err error) error {
 }
 
 func (a *mumbleAccount) Profile() (mumble.Profile, error) {
-	p, err := view(a.accounts, a.readProfile)
+	p, err := state.Look(a.accounts.Record, a.readProfile)
 	return p, endedIfMissing(err)
 }
 
 func (a *mumbleAccount) readProfile(v *state.View) (p mumble.Profile, _ error) {
-	now := a.accounts.now()
-	d, err := v.MumbleDevice(a.device, msOf(now))
+	now := a.accounts.Now()
+	d, err := v.MumbleDevice(a.device, state.MillisOf(now))
 	if err != nil {
 		return p, err
 	}
-	c, err := dispatch.ForDevice(v, d.User, cmp.Or(d.Phone, d.ID), addressOf(a.remote))
+	c, err := dispatch.ForDevice(v, d.User, cmp.Or(d.Phone, d.ID), a.address)
 	if err != nil {
 		return p, err
 	}
-	vis, err1 := a.accounts.viewer.Of(v, c)
+	vis, err1 := a.accounts.Viewer.Of(v, c)
 	here, err2 := v.Site()
 	if err := cmp.Or(err1, err2); err != nil {
 		return p, err
@@ -93,23 +93,23 @@ func isOpenRescue(v *state.View, g state.Group) bool {
 
 func (a *mumbleAccount) Enter() (leave func()) {
 	s, c := a.accounts, a.actor()
-	if s.phoneQuota.Allow(a.device.String()) { // an app that reconnects in a loop mustn't fill the audit
-		s.audit.Action(c, "mumble.login", a.device.String(), "")
+	if s.PhoneQuota.Allow(a.device.String()) { // an app that reconnects in a loop mustn't fill the audit
+		s.Auditor.Action(c, "mumble.login", a.device.String(), "")
 	}
-	leaveDevice, leaveUnit := s.connectedPhones.Enter(a.device), s.presence.Enter(c.Unit.Number, presence.Mumble)
+	leaveDevice, leaveUnit := s.Connected.Enter(a.device), s.Presence.Enter(c.Unit.Number, presence.Mumble)
 	return func() { leaveDevice(); leaveUnit() }
 }
 
 func (a *mumbleAccount) SaveChannel(ctx context.Context, group fusion.Number) error {
 	x := state.MumbleChannel{Device: a.device, Group: group}
-	return a.accounts.commit.Propose(ctx, dispatch.System(), a.accounts.newID(), command.MumbleEnter, x)
+	return a.accounts.Committer.Propose(ctx, dispatch.System(), a.accounts.NewID(), command.MumbleEnter, x)
 }
 
 func (a *mumbleAccount) actor() *dispatch.Actor { return a.vis.Load().Actor }
 
 // Inbox goes by the rights of the last Profile, which the session reads again whenever they may have changed.
 func (a *mumbleAccount) Inbox(d inbox.Device) *inbox.Inbox {
-	return a.accounts.inboxes.Attach(func(*state.View) (*visibility, error) { return a.vis.Load(), nil }, d)
+	return a.accounts.Inboxes.Attach(func(*state.View) (*dispatch.Visibility, error) { return a.vis.Load(), nil }, d)
 }
 
 // mumbleGuest implements mumble.Account for the voice of a partner's TAK device, with that device's rights.
@@ -129,7 +129,7 @@ func channelOf(group fusion.ID) fusion.Number {
 func (a *mumbleGuest) appID() fusion.ID { return partner.VoiceID(a.device) }
 
 func (a *mumbleGuest) Profile() (mumble.Profile, error) {
-	d, err := view(a.accounts, a.refresh)
+	d, err := state.Look(a.accounts.Record, a.refresh)
 	if err != nil {
 		return mumble.Profile{}, err
 	}
@@ -165,7 +165,7 @@ func (a *mumbleGuest) Profile() (mumble.Profile, error) {
 
 // rescueOf reports whether a group was made for an alert that is still open, or for one that is cleared.
 func (a *mumbleGuest) rescueOf(n fusion.Number) (open, over bool) {
-	_ = a.accounts.record.View(func(v *state.View) error { // after a failure it is an ordinary group
+	_ = a.accounts.Record.View(func(v *state.View) error { // after a failure it is an ordinary group
 		g, err := v.Group(n)
 		open = isOpenRescue(v, g)
 		over = !open && !g.Alert.IsZero()
@@ -176,10 +176,10 @@ func (a *mumbleGuest) rescueOf(n fusion.Number) (open, over bool) {
 
 func (a *mumbleGuest) Enter() (leave func()) {
 	s, c := a.accounts, a.caller()
-	if s.phoneQuota.Allow(a.appID().String()) { // an app that reconnects in a loop mustn't fill the audit
-		s.audit.Action(c, "mumble.login", a.device.Name, "")
+	if s.PhoneQuota.Allow(a.appID().String()) { // an app that reconnects in a loop mustn't fill the audit
+		s.Auditor.Action(c, "mumble.login", a.device.Name, "")
 	}
-	return s.presence.Enter(c.Unit.Number, presence.Mumble)
+	return s.Presence.Enter(c.Unit.Number, presence.Mumble)
 }
 
 // SaveChannel saves nothing: the app is told where its key talks whenever it connects.

@@ -1,4 +1,4 @@
-package api
+package appaccount
 
 import (
 	"cmp"
@@ -22,11 +22,11 @@ const electionTime = state.Millis(5000)
 
 // recentSight is empty at a node that lags, which may not know of a withdrawal. The device can still call for help.
 func (a takGuest) recentSight(d state.TAKDevice) (partner.Sight, error) {
-	s, now := a.accounts, msOf(a.accounts.now())
-	if s.partners.CheckCurrent() == nil {
+	s, now := a.accounts, state.MillisOf(a.accounts.Now())
+	if s.CheckCurrent() == nil {
 		a.ledAt.Store(int64(now))
 	}
-	sight, err := s.partnerGate.Recent(d)
+	sight, err := s.PartnerGate.Recent(d)
 	if now-state.Millis(a.ledAt.Load()) > electionTime {
 		sight = partner.Sight{Partner: sight.Partner, Picture: partner.Picture{Site: sight.Picture.Site}}
 	}
@@ -34,7 +34,7 @@ func (a takGuest) recentSight(d state.TAKDevice) (partner.Sight, error) {
 }
 
 func (a takGuest) Picture() (tak.Picture, error) {
-	d, err := view(a.accounts, a.refresh)
+	d, err := state.Look(a.accounts.Record, a.refresh)
 	if err != nil {
 		return tak.Picture{}, err
 	}
@@ -43,7 +43,7 @@ func (a takGuest) Picture() (tak.Picture, error) {
 		return tak.Picture{}, err
 	}
 	p := disclosedPicture(sight, d)
-	err = a.accounts.record.View(func(v *state.View) error {
+	err = a.accounts.Record.View(func(v *state.View) error {
 		alerts, err := v.OpenAlerts()
 		p.Name, p.Calling = a.caller().Unit.Name, a.isCalling(alerts)
 		addTasks(v, &p, alerts)
@@ -83,17 +83,17 @@ func (a takGuest) Draw(ctx context.Context, x state.TAKDrawing) (tak.Drawn, erro
 	}
 	isBarred := func(n fusion.Number) bool { return !slices.Contains(writable, n) }
 	if (len(writable) == 0 && len(x.Shape.Points) > 0) || slices.ContainsFunc(x.Groups, isBarred) {
-		return tak.Drawn{}, a.accounts.partnerGate.Refuse(a.device.Partner, partner.ErrNotDisclosed)
+		return tak.Drawn{}, a.accounts.PartnerGate.Refuse(a.device.Partner, partner.ErrNotDisclosed)
 	}
 	return a.takAccount.Draw(ctx, x)
 }
 
 func (a takGuest) sight() (partner.Sight, error) {
-	d, err := view(a.accounts, a.refresh)
+	d, err := state.Look(a.accounts.Record, a.refresh)
 	if err != nil {
 		return partner.Sight{}, err
 	}
-	return a.accounts.partnerGate.SeeAs(d)
+	return a.accounts.PartnerGate.SeeAs(d)
 }
 
 // guestGate implements inbox.Guest by what is disclosed to a partner's device.
@@ -110,11 +110,11 @@ func (g guestGate) MayWrite(groups []fusion.Number) bool {
 }
 
 func (g guestGate) Post(ctx context.Context, groups []fusion.Number, text string) error {
-	gate := g.accounts.partnerGate
+	gate := g.accounts.PartnerGate
 	sight, err := g.sight()
 	for _, n := range groups {
 		if err == nil {
-			err = gate.Post(ctx, sight, partner.Text{ID: g.accounts.newID(), Name: g.device.Name, Text: text,
+			err = gate.Post(ctx, sight, partner.Text{ID: g.accounts.NewID(), Name: g.device.Name, Text: text,
 				Group: partner.OpaqueID(sight.Partner, "group", n), Device: g.device.ID})
 		}
 	}

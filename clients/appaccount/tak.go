@@ -1,4 +1,4 @@
-package api
+package appaccount
 
 import (
 	"context"
@@ -19,19 +19,19 @@ import (
 // takAccount implements tak.Account for a person's app and for a feed. The app has a phone's limits and none of
 // its user's rights. Every method reads the rights anew.
 type takAccount struct {
-	accounts *appAccounts
+	accounts *Accounts
 	device   state.TAKDevice // as at the log-in; only its drawings change
-	remote   string
-	vis      atomic.Pointer[visibility] // as of the last refresh
-	ledAt    atomic.Int64               // of a partner's device: when this node was last known to follow the site
+	address  string
+	vis      atomic.Pointer[dispatch.Visibility] // as of the last refresh
+	ledAt    atomic.Int64                        // of a partner's device: when this node was last known to follow the site
 }
 
 var errTAKEnded = fusion.E(fusion.NotAllowed, "tak_device_unknown", "this device is unknown, or has ended")
 
 // refresh reads the device and its rights.
 func (a *takAccount) refresh(v *state.View) (state.TAKDevice, error) {
-	c := &dispatch.Actor{Phone: a.device.ID, Address: addressOf(a.remote)}
-	vis := &visibility{Actor: c} // without a user it is in no group, not even an open one
+	c := &dispatch.Actor{Phone: a.device.ID, Address: a.address}
+	vis := &dispatch.Visibility{Actor: c} // without a user it is in no group, not even an open one
 	d, err := v.TAKDevice(a.device.ID)
 	switch {
 	case err != nil:
@@ -42,7 +42,7 @@ func (a *takAccount) refresh(v *state.View) (state.TAKDevice, error) {
 		c.User.Name = partner.DeviceUser + c.Unit.Name
 	default:
 		if c.User, c.Unit, err = dispatch.AccountOf(v, d.User); err == nil {
-			vis, err = a.accounts.viewer.Of(v, c)
+			vis, err = a.accounts.Viewer.Of(v, c)
 		}
 	}
 	if (err != nil && fusion.FaultOf(err) == fusion.NotFound) || c.User.Disabled || c.Unit.Revoked {
@@ -55,7 +55,7 @@ func (a *takAccount) refresh(v *state.View) (state.TAKDevice, error) {
 }
 
 func (a *takAccount) check() error {
-	_, err := view(a.accounts, a.refresh)
+	_, err := state.Look(a.accounts.Record, a.refresh)
 	return err
 }
 
@@ -63,23 +63,23 @@ func (a *takAccount) caller() *dispatch.Actor { return a.vis.Load().Actor }
 
 func (a *takAccount) Enter() (leave func()) {
 	s, c := a.accounts, a.caller()
-	if s.phoneQuota.Allow(a.device.ID.String()) { // an app that reconnects in a loop mustn't fill the audit
-		s.audit.Action(c, "tak.login", a.device.Name, "")
+	if s.PhoneQuota.Allow(a.device.ID.String()) { // an app that reconnects in a loop mustn't fill the audit
+		s.Auditor.Action(c, "tak.login", a.device.Name, "")
 	}
-	leaveDevice := s.connectedPhones.Enter(a.device.ID)
+	leaveDevice := s.Connected.Enter(a.device.ID)
 	if a.device.Feed {
 		return leaveDevice
 	}
-	leaveUnit := s.presence.Enter(c.Unit.Number, presence.TAK)
+	leaveUnit := s.Presence.Enter(c.Unit.Number, presence.TAK)
 	return func() { leaveDevice(); leaveUnit() }
 }
 
 func (a *takAccount) Refused(reason string) {
 	c := a.caller()
-	a.accounts.audit.Refusal(state.Audit{By: c.User.Name, Action: "tak.refuse", Target: a.device.Name, Result: reason,
+	a.accounts.Auditor.Refusal(state.Audit{By: c.User.Name, Action: "tak.refuse", Target: a.device.Name, Result: reason,
 		From: c.Address})
 	if !a.device.Partner.IsZero() {
-		_ = a.accounts.partnerGate.Refuse(a.device.Partner, partnerRefusalOf(reason))
+		_ = a.accounts.PartnerGate.Refuse(a.device.Partner, partnerRefusalOf(reason))
 	}
 }
 
@@ -96,7 +96,7 @@ func partnerRefusalOf(reason string) error {
 }
 
 func (a *takAccount) Inbox(d inbox.Device) *inbox.Inbox {
-	return a.accounts.inboxes.Attach(func(v *state.View) (*visibility, error) {
+	return a.accounts.Inboxes.Attach(func(v *state.View) (*dispatch.Visibility, error) {
 		_, err := a.refresh(v)
 		return a.vis.Load(), err
 	}, d)
@@ -108,7 +108,7 @@ func (a *takAccount) Tell(ctx context.Context, to []fusion.Number, text string, 
 	}
 	q := dispatch.Text(to, text)
 	q.AboutReal = isReal
-	posted, err := a.accounts.poster.Post(ctx, a.caller(), a.accounts.newID(), q)
+	posted, err := a.accounts.Poster.Post(ctx, a.caller(), a.accounts.NewID(), q)
 	return posted.IsHeld(), err
 }
 
@@ -120,11 +120,11 @@ func (a *takAccount) isCalling(open []state.Alert) bool {
 
 func (a *takAccount) Draw(ctx context.Context, x state.TAKDrawing) (tak.Drawn, error) {
 	x.Device = a.device.ID
-	if !state.Upgraded(a.accounts.record) {
+	if !state.Upgraded(a.accounts.Record) {
 		x.People = nil
 	}
-	old, _ := getObject(a.accounts, (*state.View).Annotation, x.Annotation()) // there may be none
-	d, err := view(a.accounts, a.refresh)
+	old, _ := dispatch.Read(a.accounts.Record, (*state.View).Annotation, x.Annotation()) // there may be none
+	d, err := state.Look(a.accounts.Record, a.refresh)
 	isStale := func(s state.SentDrawing) bool { return s.Annotation == old.ID && !reflect.DeepEqual(s.Shape, x.Shape) }
 	original, known := d.Original(x.Annotation())
 	changed := !known || original.Differs(x.Shape)
@@ -132,9 +132,9 @@ func (a *takAccount) Draw(ctx context.Context, x state.TAKDrawing) (tak.Drawn, e
 	repeated := !changed && original.Colour == x.Shape.Colour && !old.ID.IsZero() && old.Exercise == "" &&
 		len(x.Groups)+len(x.People) == 0 && (x.Addressed || old.IsForAll()) && !slices.ContainsFunc(d.Sent, isStale)
 	if err == nil && !repeated {
-		err = a.accounts.commit.Propose(ctx, a.caller(), a.accounts.newID(), command.TAKDraw, x)
+		err = a.accounts.Committer.Propose(ctx, a.caller(), a.accounts.NewID(), command.TAKDraw, x)
 	}
-	drawn, gone := getObject(a.accounts, (*state.View).Annotation, x.Annotation())
+	drawn, gone := dispatch.Read(a.accounts.Record, (*state.View).Annotation, x.Annotation())
 	if gone != nil {
 		drawn = old
 	}
@@ -144,19 +144,19 @@ func (a *takAccount) Draw(ctx context.Context, x state.TAKDrawing) (tak.Drawn, e
 }
 
 func (a *takAccount) Told() ([]state.ToldDrawing, error) {
-	return getObject(a.accounts, (*state.View).ToldDrawings, a.device.ID)
+	return dispatch.Read(a.accounts.Record, (*state.View).ToldDrawings, a.device.ID)
 }
 
 func (a *takAccount) NoteTold(ctx context.Context, x state.ToldDrawing) error {
 	x.Device = a.device.ID
-	return a.accounts.commit.Propose(ctx, a.caller(), a.accounts.newID(), command.TAKTell, x)
+	return a.accounts.Committer.Propose(ctx, a.caller(), a.accounts.NewID(), command.TAKTell, x)
 }
 
 func (a *takAccount) Items() ([]state.TAKItem, error) {
-	return getObject(a.accounts, (*state.View).TAKItems, a.device.ID)
+	return dispatch.Read(a.accounts.Record, (*state.View).TAKItems, a.device.ID)
 }
 
 func (a *takAccount) NoteItems(ctx context.Context, x state.TAKItemsChange) error {
 	x.Device = a.device.ID
-	return a.accounts.commit.Propose(ctx, dispatch.System(), a.accounts.newID(), command.TAKShow, x)
+	return a.accounts.Committer.Propose(ctx, dispatch.System(), a.accounts.NewID(), command.TAKShow, x)
 }

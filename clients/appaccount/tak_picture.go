@@ -1,10 +1,9 @@
-package api
+package appaccount
 
 import (
 	"cmp"
 	"maps"
 	"slices"
-	"sync"
 
 	"github.com/guantong-net/guantong/clients/tak"
 	"github.com/guantong-net/guantong/fusion"
@@ -14,23 +13,17 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// sharedByTAK has what many devices read every second.
-type sharedByTAK struct {
-	annotationsMu sync.Mutex
-	annotations   state.Cached[[]state.Annotation]
-}
-
-func (x *sharedByTAK) allAnnotations(v *state.View) ([]state.Annotation, error) {
-	x.annotationsMu.Lock()
-	defer x.annotationsMu.Unlock()
-	return x.annotations.Get(v, (*state.View).Annotations, "annotation")
+func (s *Accounts) allAnnotations(v *state.View) ([]state.Annotation, error) {
+	s.annotationsMu.Lock()
+	defer s.annotationsMu.Unlock()
+	return s.annotations.Get(v, (*state.View).Annotations, "annotation")
 }
 
 // Picture returns what the person's phone would show.
 func (a *takAccount) Picture() (tak.Picture, error) {
-	p, err := view(a.accounts, a.readPicture)
+	p, err := state.Look(a.accounts.Record, a.readPicture)
 	if err == nil && len(p.Units) > 0 {
-		a.accounts.watchLocations()
+		a.accounts.WatchLocations()
 	}
 	return p, err
 }
@@ -48,10 +41,10 @@ func (a *takAccount) readPicture(v *state.View) (tak.Picture, error) {
 			p.Groups = append(p.Groups, tak.Group{Key: tak.KeyOf(n), Number: n, Name: g.Name, Member: noMember == nil})
 		}
 	}
-	mates, err1 := a.accounts.viewer.Teammates(v, vis)
+	mates, err1 := a.accounts.Viewer.Teammates(v, vis)
 	others := dispatch.Filter(slices.AppendSeq(slices.Clone(vis.Helped), maps.Keys(mates)),
 		func(n fusion.Number) bool { return n != p.Unit })
-	fixes, err2 := fixesOf(v, others)
+	fixes, err2 := dispatch.FixesOf(v, others)
 	for _, f := range fixes {
 		p.Units = append(p.Units, tak.Unit{Key: tak.KeyOf(f.Unit), Name: labelOfUnit(v, f.Unit), Lat: f.Lat, Lon: f.Lon,
 			Accuracy: f.Accuracy, At: f.At, Exercise: f.Exercise != ""})
@@ -70,7 +63,7 @@ func (a *takAccount) readPicture(v *state.View) (tak.Picture, error) {
 	site, _ := v.Site()
 	p.Exercise, p.LastExercise = site.Exercise, a.lastExercise(v)
 	p.InDanger = slices.ContainsFunc(alerts, func(x state.Alert) bool { return x.Unit == p.Unit && x.Exercise == "" })
-	annotations, err4 := a.accounts.takGateway.shared.allAnnotations(v)
+	annotations, err4 := a.accounts.allAnnotations(v)
 	for i, x := range annotations {
 		if x.About == "" && vis.SeesAnnotation(x) && lacksDrawing(d, x) { // a pin means nothing without its thing
 			p.Drawings = append(p.Drawings, &annotations[i])
@@ -81,7 +74,7 @@ func (a *takAccount) readPicture(v *state.View) (tak.Picture, error) {
 
 // lastExercise is zero if it ended before the device was made, or so long ago that its end is no news.
 func (a *takAccount) lastExercise(v *state.View) state.Exercise {
-	since := max(a.device.At, msOf(a.accounts.now().AddDate(0, 0, -7)))
+	since := max(a.device.At, state.MillisOf(a.accounts.Now().AddDate(0, 0, -7)))
 	if list, _ := v.Exercises(0, 0, fusion.ID{}, 1); len(list) > 0 && (list[0].Ended == 0 || list[0].Ended >= since) {
 		return list[0]
 	}
