@@ -19,8 +19,8 @@
 // and dutyroom if they take the types of wire. parts.go joins them.
 //
 // Other packages do the work that needs neither HTTP nor rights: participant and pictures for the media of
-// clients, roster for lists of people, situation for its screen. Package appaccount has the rights of TAK and
-// Mumble apps.
+// clients, roster for lists of people, situation for its screen. Two jobs check rights themselves: imports, and
+// appaccount for TAK and Mumble apps.
 //
 // The package imports neither the cluster nor a transport. It declares what it needs in Deps, and cmd
 // connects it.

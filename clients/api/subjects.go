@@ -6,6 +6,8 @@ import (
 	"github.com/guantong-net/guantong/clients/account"
 	"github.com/guantong-net/guantong/clients/dutyroom"
 	"github.com/guantong-net/guantong/clients/enrolment"
+	"github.com/guantong-net/guantong/clients/imports"
+	"github.com/guantong-net/guantong/clients/roster"
 	"github.com/guantong-net/guantong/fusion/quota"
 	"github.com/guantong-net/guantong/fusion/state/rulebook"
 )
@@ -36,9 +38,7 @@ func (s *Server) peopleSubjects() []declarer {
 			extensions: &account.Extensions{Record: b.record, Secret: s.secret}},
 		&contactRoutes{base: b, masks: rules.masks, lines: s.lines},
 		&lookupRoutes{base: b, lookups: &dutyroom.Lookups{Commit: b.commit, Record: b.record}},
-		&importRoutes{base: b, lines: s.lines, hasher: d.Hasher, masks: rules.masks, tasks: &s.tasks,
-			machine: rulebook.Current, imports: newImports(),
-			importRules: &enrolment.Imports{Record: b.record, Secret: s.secret, Emergency: s.emergencyPlan}},
+		&importRoutes{base: b, imports: s.newImports()},
 		&phoneRoutes{base: b, nodes: s.nodes, help: d.Help, phones: rules.phones, counters: s.counters,
 			sessions: d.Sessions, opener: s.opener, book: rules.book, texts: rules.texts,
 			credentials: rules.credentials, trustByLink: d.Trust, keepMessages: cfg.KeepMessages,
@@ -61,6 +61,17 @@ func (s *Server) peopleSubjects() []declarer {
 		&takRoutes{base: b, apps: rules.apps, mumbleLinks: s.mumbleLinks, others: d.Others, forwarder: s.forwarder,
 			takGateway: cfg.TAK, mumbleAddress: cfg.Mumble},
 	}
+}
+
+func (s *Server) newImports() *imports.Service {
+	rules := &enrolment.Imports{Record: s.record, Secret: s.secret, Emergency: s.emergencyPlan}
+	server := func() roster.Server {
+		return roster.Server{Record: s.record, Machine: rulebook.Current, Emergency: s.lines().Emergency,
+			Classes: s.lines().Classes, Password: rules.Password, Hash: s.deps.Hasher.HashMade, Fault: wireFault,
+			Mask: s.rules.masks.ShownNumber}
+	}
+	return imports.New(imports.Deps{Record: s.record, Commit: s.commit, Audit: s.audit, Rules: rules, Server: server,
+		Go: s.tasks.Go, NewID: s.newID, Now: s.now, Log: s.log})
 }
 
 func (s *Server) talkSubjects() []declarer {

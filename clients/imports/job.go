@@ -1,10 +1,9 @@
-package api
+package imports
 
 import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"sync"
 	"time"
 
@@ -18,14 +17,17 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// importJob is an uploaded list of people in this node's memory. Its info.State goes from "reading" to
+// commitTimeout limits one attempt to note the progress in the record.
+const commitTimeout = 15 * time.Second
+
+// job is an uploaded list of people in this node's memory. Its info.State goes from "reading" to
 // "checked" and, when its user starts the import, through "running" (or "waiting" for a retry) to "done".
 // It ends as "refused" if the list can't be used, or as "stopped" if the import breaks off.
-type importJob struct {
-	routes *importRoutes
-	caller *dispatch.Actor // the list's user, with the rights that apply
-	ctx    context.Context
-	stop   context.CancelFunc
+type job struct {
+	service *Service
+	caller  *dispatch.Actor // the list's user, with the rights that apply
+	ctx     context.Context
+	stop    context.CancelFunc
 
 	mu       sync.Mutex
 	info     wire.Import
@@ -38,34 +40,34 @@ type importJob struct {
 }
 
 // change changes the job's state under its lock.
-func (j *importJob) change(f func(*wire.Import)) {
+func (j *job) change(f func(*wire.Import)) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	f(&j.info)
 }
 
-func (j *importJob) state() wire.Import {
+func (j *job) state() wire.Import {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	return j.info
 }
 
 // finished reports whether nothing more will happen to the list. j.mu is held.
-func (j *importJob) finished() bool {
+func (j *job) finished() bool {
 	return j.info.State == "done" || j.info.State == "refused" || j.info.State == "stopped"
 }
 
 // refuse ends the job because the whole list can't be used.
-func (j *importJob) refuse(err error) {
-	f := wireFault(err)
+func (j *job) refuse(err error) {
+	f := j.service.Server().Fault(err)
 	if f.Reason == "internal" { // our own fault, not the list's
-		j.routes.log.Error("import", "error", err)
+		j.service.Log.Error("import", "error", err)
 	}
 	j.change(func(i *wire.Import) { i.State, i.Error, i.Detail = "refused", f.Reason, f.Detail })
 }
 
-func (j *importJob) newImport() roster.Import {
-	im := j.routes.newImport(j.caller, j.info.ID, j.list)
+func (j *job) newImport() roster.Import {
+	im := j.service.newImport(j.caller, j.info.ID, j.list)
 	im.OwnParts = true // parts of a row that this user may not change are left to other administrators
 	im.Again = j.waitToRetry
 	return im
@@ -73,8 +75,8 @@ func (j *importJob) newImport() roster.Import {
 
 // check reads the file and finds out what an import would do with each row. The sheets here are the
 // worksheets of a spreadsheet, not account sheets.
-func (j *importJob) check(file []byte) {
-	defer j.routes.imports.lowerGCPercent()()
+func (j *job) check(file []byte) {
+	defer j.service.lists.lowerGCPercent()()
 	list, err := roster.Read(file, maxPeople, func(rows int) { j.change(func(i *wire.Import) { i.Rows = rows }) })
 	if err != nil {
 		j.refuse(err)
@@ -91,8 +93,8 @@ func (j *importJob) check(file []byte) {
 }
 
 // checkRows compares the list with the record.
-func (j *importJob) checkRows() {
-	defer j.routes.imports.lowerGCPercent()()
+func (j *job) checkRows() {
+	defer j.service.lists.lowerGCPercent()()
 	if err := j.newImport().Check(j.ctx, j.addResults); err != nil {
 		j.refuse(err)
 		return
@@ -106,7 +108,7 @@ type rowResult struct {
 	outcome *wire.ImportRow
 }
 
-func (j *importJob) resultOf(r *wire.ImportRow) rowResult {
+func (j *job) resultOf(r *wire.ImportRow) rowResult {
 	outcome := wire.ImportRow{Action: r.Action, Error: r.Error, Detail: r.Detail, Warning: r.Warning,
 		Warnings: r.Warnings, Left: r.Left}
 	key := fmt.Sprint(outcome)
@@ -117,7 +119,7 @@ func (j *importJob) resultOf(r *wire.ImportRow) rowResult {
 }
 
 // row gives a row with its result.
-func (j *importJob) row(i int) wire.ImportLine {
+func (j *job) row(i int) wire.ImportLine {
 	x, v := j.list.At(i), j.rows[i]
 	out := wire.ImportLine{ImportRow: *v.outcome, Cells: x.Named()}
 	out.Sheet, out.Line, out.Number, out.Name = x.Sheet, x.Line, v.number, x.Name()
@@ -126,7 +128,7 @@ func (j *importJob) row(i int) wire.ImportLine {
 
 // addResults keeps the results of some rows. It keeps no passwords: they are made again for the account
 // sheets.
-func (j *importJob) addResults(results []roster.Result) {
+func (j *job) addResults(results []roster.Result) {
 	j.change(func(i *wire.Import) {
 		for _, x := range results {
 			r := &x.Row
@@ -149,7 +151,7 @@ func countIf(n *int, cond bool) {
 }
 
 // begin starts to import a checked list, with the present rights of its user.
-func (j *importJob) begin(c *dispatch.Actor) error {
+func (j *job) begin(c *dispatch.Actor) error {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if j.info.By != c.User.Name { // the list was checked with that user's rights
@@ -159,18 +161,19 @@ func (j *importJob) begin(c *dispatch.Actor) error {
 		return fusion.E(fusion.Conflict, "import_not_ready", "the list is still being checked")
 	}
 	if j.info.State != "checked" || j.info.Errors > 0 {
-		return fusion.E(fusion.Conflict, "import_not_ready", "only a list in which nothing is wrong can be imported, and once")
+		return fusion.E(fusion.Conflict, "import_not_ready",
+			"only a list in which nothing is wrong can be imported, and once")
 	}
 	j.caller = c
 	j.restart("running")
-	if !j.routes.tasks.Go(j.run) {
-		return fusion.E(fusion.Busy, "shutting_down", "this node stops")
+	if !j.service.Go(j.run) {
+		return errStopping
 	}
 	return nil
 }
 
 // restart discards the check's results, since the next state counts the rows afresh. j.mu is held.
-func (j *importJob) restart(next string) {
+func (j *job) restart(next string) {
 	i := &j.info
 	i.State, i.MissingGroups = next, nil
 	i.Done, i.New, i.Changed, i.Errors, i.Warned, i.Left = 0, 0, 0, 0, 0, 0
@@ -179,10 +182,10 @@ func (j *importJob) restart(next string) {
 }
 
 // run imports the list. The record notes the progress, so that another node can report it if this one dies.
-func (j *importJob) run() {
+func (j *job) run() {
 	defer j.stop()
-	defer j.routes.imports.lowerGCPercent()()
-	defer j.change(func(*wire.Import) { j.lastUsed = j.routes.now() })
+	defer j.service.lists.lowerGCPercent()()
+	defer j.change(func(*wire.Import) { j.lastUsed = j.service.Now() })
 	const atBeginning, atEnd = false, true
 	err := j.makeRoom() // the record keeps only a limited number of imports
 	if err == nil {
@@ -198,9 +201,9 @@ func (j *importJob) run() {
 	if err == nil {
 		err = j.commitProgress(atEnd)
 	}
-	j.routes.audit.Action(j.caller, "import", j.info.Name, "")
+	j.service.Audit.Action(j.caller, "import", j.info.Name, "")
 	if err != nil {
-		f := wireFault(err)
+		f := j.service.Server().Fault(err)
 		j.change(func(i *wire.Import) { i.State, i.Error, i.Detail = "stopped", f.Reason, f.Detail })
 		return
 	}
@@ -208,14 +211,14 @@ func (j *importJob) run() {
 }
 
 // commitProgress notes the import's progress in the record.
-func (j *importJob) commitProgress(ended bool) error {
+func (j *job) commitProgress(ended bool) error {
 	what := "begin"
 	if ended {
 		what = "end"
 	}
 	for {
-		ctx, cancel := context.WithTimeout(j.ctx, requestTimeout)
-		err := j.routes.commit.Propose(ctx, j.caller, j.info.ID.Derive(what), command.PeopleImport,
+		ctx, cancel := context.WithTimeout(j.ctx, commitTimeout)
+		err := j.service.Commit.Propose(ctx, j.caller, j.info.ID.Derive(what), command.PeopleImport,
 			state.ImportStep{Import: j.progress(0, ended)})
 		cancel()
 		if err == nil || !j.waitToRetry(err) {
@@ -225,14 +228,15 @@ func (j *importJob) commitProgress(ended bool) error {
 }
 
 // progress describes the import for the record. extraRows are rows that addResults hasn't counted yet.
-func (j *importJob) progress(extraRows int, ended bool) state.PeopleImport {
+func (j *job) progress(extraRows int, ended bool) state.PeopleImport {
 	i := j.state()
-	return state.PeopleImport{ID: i.ID, Name: i.Name, Rows: i.Rows, Done: i.Done + extraRows, Failed: i.Errors, Ended: ended}
+	return state.PeopleImport{ID: i.ID, Name: i.Name, Rows: i.Rows, Done: i.Done + extraRows, Failed: i.Errors,
+		Ended: ended}
 }
 
 // stepCommand gives the command that records the progress after some more rows, and their account sheets.
 // Rows go in batches, because each write waits for the disks of a majority.
-func (j *importJob) stepCommand(results []roster.Result) (command.Command, error) {
+func (j *job) stepCommand(results []roster.Result) (command.Command, error) {
 	x := state.ImportStep{Import: j.progress(len(results), false)}
 	for _, r := range results {
 		if r.Sheet.User != "" || r.Sheet.Username != "" { // a new log-in, or a new telephone account
@@ -241,12 +245,12 @@ func (j *importJob) stepCommand(results []roster.Result) (command.Command, error
 	}
 	// The ID depends on the first row and the number of rows, so a retry is the same command.
 	id := results[0].Sheet.Request.Derive(fmt.Sprint("step", len(results)))
-	return j.routes.commit.Command(j.caller, id, command.PeopleImport, x)
+	return j.service.Commit.Command(j.caller, id, command.PeopleImport, x)
 }
 
 // waitToRetry reports whether to try again after an error, and waits a second first. It tries again while the
 // site has no quorum, is busy, or doesn't answer in time.
-func (j *importJob) waitToRetry(err error) bool {
+func (j *job) waitToRetry(err error) bool {
 	fault := fusion.FaultOf(err)
 	if fault != fusion.CutOff && fault != fusion.Busy && !errors.Is(err, context.DeadlineExceeded) {
 		return false
@@ -262,7 +266,7 @@ func (j *importJob) waitToRetry(err error) bool {
 }
 
 // noteMissingGroups adds names to those that the list offers to create. j.mu is held.
-func (j *importJob) noteMissingGroups(names []string) {
+func (j *job) noteMissingGroups(names []string) {
 	for _, name := range names {
 		if key := input.Compact(name); !j.missingGroups[key] && len(j.missingGroups) < enrolment.MaxMissingGroups {
 			j.missingGroups[key] = true
@@ -271,33 +275,9 @@ func (j *importJob) noteMissingGroups(names []string) {
 	}
 }
 
-// addImportGroups creates the missing groups of a list, and checks the list again.
-func (s *importRoutes) addImportGroups(r *http.Request, id fusion.ID, q wire.ImportGroupsRequest) (wire.Import, error) {
-	j, err := s.localImport(r)
-	if err != nil {
-		return wire.Import{}, err
-	}
-	names, people, err := j.claimMissingGroups(actorOf(r))
-	if err != nil || len(names) == 0 {
-		return j.state(), err
-	}
-	b := s.commit.Batch(actorOf(r), id)
-	err = s.record.View(func(v *state.View) error {
-		return s.importRules.AddGroups(v, b, names, people, q.DispatchersAssign)
-	})
-	if err == nil {
-		err = b.Commit(r.Context())
-	}
-	// Check after a failure too, since the groups may have been committed anyway.
-	if !s.tasks.Go(j.checkRows) {
-		return wire.Import{}, fusion.E(fusion.Busy, "shutting_down", "this node stops")
-	}
-	return j.state(), err
-}
-
 // claimMissingGroups returns the groups to create, and the numbers of the list's people. If there are such
 // groups, it discards the check's results, so a repeated request gets none.
-func (j *importJob) claimMissingGroups(c *dispatch.Actor) (names []string, people []fusion.Number, _ error) {
+func (j *job) claimMissingGroups(c *dispatch.Actor) (names []string, people []fusion.Number, _ error) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if j.info.By != c.User.Name {

@@ -1,4 +1,4 @@
-package api
+package imports
 
 import (
 	"runtime/metrics"
@@ -11,9 +11,9 @@ import (
 
 func TestListsDontStayInMemory(t *testing.T) {
 	begun := time.Unix(1e9, 0)
-	m := imports{jobs: make(map[fusion.ID]*importJob)}
+	m := lists{jobs: make(map[fusion.ID]*job)}
 	for n, state := range []string{"done", "refused", "stopped", "checked", "running"} {
-		m.jobs[fusion.ID{byte(n)}] = &importJob{info: wire.Import{State: state}, lastUsed: begun, stop: func() {}}
+		m.jobs[fusion.ID{byte(n)}] = &job{info: wire.Import{State: state}, lastUsed: begun, stop: func() {}}
 	}
 	for _, step := range []struct {
 		after time.Duration
@@ -31,7 +31,7 @@ func TestGarbageIsCollectedSoonerWhileListsAreImported(t *testing.T) {
 		metrics.Read(now)
 		return now[0].Value.Uint64()
 	}
-	var m imports
+	var m lists
 	usual := percent()
 	first, second := m.lowerGCPercent(), m.lowerGCPercent()
 	first()

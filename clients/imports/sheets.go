@@ -1,10 +1,8 @@
-package api
+package imports
 
 import (
 	"cmp"
 	"context"
-	"fmt"
-	"net/http"
 	"slices"
 	"strconv"
 	"time"
@@ -42,25 +40,25 @@ func (n sheetCount) of(c *dispatch.Actor) int {
 }
 
 // sheetsFor counts the sheets of an import that the caller can print. recount bypasses the cached count.
-func (s *importRoutes) sheetsFor(v *state.View, c *dispatch.Actor, id fusion.ID, recount bool) (int, error) {
-	s.imports.mu.Lock()
-	n, known := s.imports.sheets[id]
-	s.imports.mu.Unlock()
-	age := s.now().Sub(n.at)
+func (s *Service) sheetsFor(v *state.View, c *dispatch.Actor, id fusion.ID, recount bool) (int, error) {
+	s.lists.mu.Lock()
+	n, known := s.lists.sheets[id]
+	s.lists.mu.Unlock()
+	age := s.Now().Sub(n.at)
 	fresh := known && age >= 0 && age < sheetCountTTL
 	if fresh && !recount {
 		return n.of(c), nil
 	}
-	n = sheetCount{at: s.now()}
+	n = sheetCount{at: s.Now()}
 	err := v.EachAccountSheet(id, 0, func(x state.AccountSheet) bool {
 		n.total++
 		countIf(&n.users, x.User != "")
 		countIf(&n.telephones, x.Username != "")
 		return true
 	})
-	s.imports.mu.Lock()
-	defer s.imports.mu.Unlock()
-	s.imports.sheets[id] = n
+	s.lists.mu.Lock()
+	defer s.lists.mu.Unlock()
+	s.lists.sheets[id] = n
 	return n.of(c), err
 }
 
@@ -76,72 +74,59 @@ func keepAdministered(c *dispatch.Actor, x *state.AccountSheet) bool {
 	return x.User != "" || x.Username != ""
 }
 
-// listSheets gives account sheets with their passwords until somebody says that they are printed. Any node
-// can make the passwords again from the request ID and the site's key.
-func (s *importRoutes) listSheets(r *http.Request) (page[wire.AccountSheet], error) {
-	_, info, err := s.findImport(r)
-	if err != nil {
-		return page[wire.AccountSheet]{}, err
-	}
-	q, c := query{r: r}, actorOf(r)
-	after, limit := int(q.integer("cursor")), q.limit()
-	if q.err != nil {
-		return page[wire.AccountSheet]{}, q.err
-	}
+// Sheets gives a page of account sheets with their passwords, until somebody says that they are printed. Any node
+// can make the passwords again from the request ID and the site's key. next is the following page's after, or 0
+// after the last page.
+func (x Import) Sheets(after, limit int) (sheets []wire.AccountSheet, next int, _ error) {
+	s, c := x.service, x.caller
 	if c.Unapproved {
-		return page[wire.AccountSheet]{}, dispatch.ErrUnapproved
+		return nil, 0, dispatch.ErrUnapproved
 	}
-	out := page[wire.AccountSheet]{Items: []wire.AccountSheet{}}
-	err = s.record.View(func(v *state.View) error {
+	err := s.Record.View(func(v *state.View) error {
 		var failed error
-		err := v.EachAccountSheet(info.ID, after, func(x state.AccountSheet) bool {
-			if !keepAdministered(c, &x) {
+		err := v.EachAccountSheet(x.Info.ID, after, func(stored state.AccountSheet) bool {
+			if !keepAdministered(c, &stored) {
 				return true
 			}
 			var sheet wire.AccountSheet
-			sheet, failed = s.importRules.AccountSheet(v, x)
-			out.Items = append(out.Items, sheet)
-			if len(out.Items) == limit {
-				out.Next = strconv.Itoa(x.Line)
+			sheet, failed = s.Rules.AccountSheet(v, stored)
+			sheets = append(sheets, sheet)
+			if len(sheets) == limit {
+				next = stored.Line
 			}
-			return failed == nil && len(out.Items) < limit
+			return failed == nil && len(sheets) < limit
 		})
 		return cmp.Or(err, failed)
 	})
 	if err != nil {
-		return page[wire.AccountSheet]{}, err
+		return nil, 0, err
 	}
-	s.audit.Action(c, "import.sheets", info.Name, fmt.Sprint(len(out.Items)))
-	return out, nil
+	s.Audit.Action(c, "import.sheets", x.Info.Name, strconv.Itoa(len(sheets)))
+	return sheets, next, nil
 }
 
-// markSheetsPrinted notes that the sheets are printed. Their passwords are never shown again.
-func (s *importRoutes) markSheetsPrinted(r *http.Request) (empty, error) {
-	_, info, err := s.findImport(r)
-	if err != nil {
-		return empty{}, err
+// MarkPrinted notes that the sheets are printed. Their passwords are never shown again.
+func (x Import) MarkPrinted(ctx context.Context) error {
+	if isImporting(x.Info) { // it still makes new sheets
+		return fusion.E(fusion.Conflict, "import_running",
+			"the list %q is still being imported: print its sheets afterwards", x.Info.Name)
 	}
-	if isImporting(info) { // it still makes new sheets
-		return empty{}, fusion.E(fusion.Conflict, "import_running",
-			"the list %q is still being imported: print its sheets afterwards", info.Name)
-	}
-	c := actorOf(r)
-	x := state.SheetsPrinted{Import: info.ID, Users: c.May(identity.AdminUsers), Telephones: c.May(identity.AdminObjects)}
-	return empty{}, s.removeSheets(r.Context(), c, x)
+	return x.service.removeSheets(ctx, x.caller, state.SheetsPrinted{Import: x.Info.ID,
+		Users: x.caller.May(identity.AdminUsers), Telephones: x.caller.May(identity.AdminObjects)})
 }
 
 // removeSheets removes sheets from the record. Each command removes only some, so it repeats until none is
 // left.
-func (s *importRoutes) removeSheets(ctx context.Context, c *dispatch.Actor, x state.SheetsPrinted) error {
+func (s *Service) removeSheets(ctx context.Context, c *dispatch.Actor, x state.SheetsPrinted) error {
 	for {
-		left, err := view(s, func(v *state.View) (bool, error) { return v.SheetsLeft(x) })
+		left, err := state.Look(s.Record, func(v *state.View) (bool, error) { return v.SheetsLeft(x) })
 		if err != nil || !left {
-			s.imports.mu.Lock()
-			defer s.imports.mu.Unlock()
-			delete(s.imports.sheets, x.Import)
+			s.lists.mu.Lock()
+			defer s.lists.mu.Unlock()
+			delete(s.lists.sheets, x.Import)
 			return err
 		}
-		if err := s.commit.Propose(ctx, c, s.newID(), command.SheetsPrinted, x); err != nil {
+		if err := s.Commit.Propose(ctx, c, s.NewID(), command.SheetsPrinted, x); err != nil {
 			return err
 		}
 	}
@@ -149,15 +134,15 @@ func (s *importRoutes) removeSheets(ctx context.Context, c *dispatch.Actor, x st
 
 // makeRoom makes room if the record is full of imports. It removes useless account sheets: those of the
 // oldest import whose passwords have all been replaced. The record drops no import that still has sheets.
-func (j *importJob) makeRoom() error {
+func (j *job) makeRoom() error {
 	var stale fusion.ID
-	err := j.routes.record.View(func(v *state.View) error {
+	err := j.service.Record.View(func(v *state.View) error {
 		all, err := v.PeopleImports()
 		if err != nil || len(all) < state.MaxImports {
 			return err
 		}
 		for _, x := range slices.Backward(all) {
-			if isImporting(j.routes.importOf(x)) {
+			if isImporting(j.service.importOf(x)) {
 				continue // it may still make new sheets
 			}
 			hasSheets := false // EachAccountSheet skips sheets whose password was replaced, though they are stored
@@ -172,8 +157,9 @@ func (j *importJob) makeRoom() error {
 	if err != nil || stale.IsZero() {
 		return err
 	}
+	allSheets := state.SheetsPrinted{Import: stale, Users: true, Telephones: true}
 	for {
-		err := j.routes.removeSheets(j.ctx, j.caller, state.SheetsPrinted{Import: stale, Users: true, Telephones: true})
+		err := j.service.removeSheets(j.ctx, j.caller, allSheets)
 		if err == nil || !j.waitToRetry(err) {
 			return err
 		}
