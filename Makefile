@@ -152,7 +152,7 @@ test-race: export PATH := $(PATH):/usr/sbin
 CALM := fusion/bearer fusion/drawing fusion/floor fusion/journal/ogg fusion/relay/op fusion/relay/bundle \
 	fusion/relay/compact fusion/relay/queue fusion/relay/tree fusion/relay/locations fusion/state fusion/voice/codec fusion/voice/dsp fusion/voice/jitter \
 	fusion/voice/tone fusion/warning fusion/reply testbed/check/hearing testbed/check/speech testbed/rig/virtual transports/trunk370/dmr \
-	transports/shortwave/turns
+	transports/outbox transports/shortwave/turns
 
 test-calm:
 	@$(LESS_GC) $(TEST) -timeout 40m $(CALM:%=./%/...)

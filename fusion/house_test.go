@@ -191,7 +191,8 @@ func forbidden(pkgPath, imp string) string {
 		target == siteRig:
 		return "only tests, the drills and the demonstration import testbed"
 	case within(pkgPath, "transports") && inModule && within(target, "transports") && target != "transports" &&
-		!within(target, "transports/capture", "transports/kind", "transports/serial", "transports/sipstack", "transports/httpgate", network(pkgPath)):
+		!within(target, "transports/capture", "transports/kind", "transports/outbox", "transports/serial",
+			"transports/sipstack", "transports/httpgate", network(pkgPath)):
 		return "transports do not import one another"
 	case within(pkgPath, "clients/tak") && inModule && within(target, "clients/mumble"),
 		within(pkgPath, "clients/mumble") && inModule && within(target, "clients/tak"):

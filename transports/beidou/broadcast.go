@@ -12,7 +12,7 @@ func (s *session) share(q *queued, card Card) (to Number, payload []byte) {
 	if q.along = nil; !q.mayShare {
 		return q.To, q.parts[0]
 	}
-	waiting := slices.DeleteFunc(slices.Concat(s.outbox.levels[:]...), func(x *queued) bool { return !x.mayShare })
+	waiting := slices.DeleteFunc(slices.Collect(s.outbox.All()), func(x *queued) bool { return !x.mayShare })
 	var parts []post.Part
 	for _, x := range waiting { // q is the first
 		parts = append(parts, post.Part{To: uint16(x.To), Packet: x.Packet})
@@ -38,7 +38,7 @@ func (l *link) hear(payload []byte) {
 func (s *session) stopBroadcasts() {
 	s.log.Warn("the Beidou card may not broadcast, so each card gets its own messages", "address", s.cfg.Broadcast)
 	s.noBroadcast = true
-	for _, x := range slices.Concat(s.outbox.levels[:]...) {
+	for x := range s.outbox.All() {
 		x.mayShare = false
 	}
 	for _, l := range s.links {

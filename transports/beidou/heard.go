@@ -185,7 +185,7 @@ func (s *session) handleFeedback(f Feedback) {
 	default:
 		s.status.Unsent++
 		s.recordSend(card)
-		if s.outbox.remove(q) {
+		if s.outbox.Remove(q) {
 			s.outbox.add(q)
 		}
 		return

@@ -1,11 +1,11 @@
 package beidou
 
 import (
-	"slices"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/compact/post"
+	"github.com/guantong-net/guantong/transports/outbox"
 )
 
 // Message is a message to a card.
@@ -49,80 +49,16 @@ type queued struct {
 	along     []*queued // the packets that share its latest attempt
 }
 
-// outbox holds the waiting messages. Whenever the card may send (a slot), the most urgent goes first, and
-// within a level the oldest.
-type outbox struct {
-	levels [fusion.Routine + 1][]*queued // by precedence: 0 is the most urgent, Routine the least
-}
+// waiting holds the messages until the card may send (a slot).
+type waiting struct{ outbox.Queue[*queued] }
 
-func (o *outbox) waiting() (n int) {
-	for _, l := range o.levels {
-		n += len(l)
+// add lets a packet for all overtake others, since it serves everybody. After a failed attempt it waits like them.
+func (w *waiting) add(q *queued) {
+	if !q.toAll || q.parts != nil {
+		w.Add(q.Level, q)
+		return
 	}
-	return n
-}
-
-func (o *outbox) add(q *queued) {
-	level := min(q.Level, fusion.Routine)
-	at := len(o.levels[level])
-	if q.toAll && q.parts == nil { // it serves everybody. After a failed attempt it waits like the others
-		yields := func(x *queued) bool {
-			return x.Text == "" && (!x.toAll || (x.parts == nil && post.Standing(x.Packet) > post.Standing(q.Packet)))
-		}
-		if i := slices.IndexFunc(o.levels[level], yields); i >= 0 {
-			at = i
-		}
-	}
-	o.levels[level] = slices.Insert(o.levels[level], at, q)
-}
-
-// first returns the next message, or nil.
-func (o *outbox) first() *queued {
-	for _, l := range o.levels {
-		if len(l) > 0 {
-			return l[0]
-		}
-	}
-	return nil
-}
-
-// remove removes a message and reports whether it was there.
-func (o *outbox) remove(q *queued) bool {
-	level := min(q.Level, fusion.Routine)
-	i := slices.Index(o.levels[level], q)
-	if i >= 0 {
-		o.levels[level] = slices.Delete(o.levels[level], i, i+1)
-	}
-	return i >= 0
-}
-
-// evict removes the latest of the least urgent messages to make room for a more urgent one. It returns nil if
-// there is none. It never removes inFlight, which the terminal already has.
-func (o *outbox) evict(level fusion.Precedence, inFlight *queued) *queued {
-	for l := fusion.Routine; level.Above(l); l-- {
-		for _, q := range slices.Backward(o.levels[l]) {
-			if q != inFlight {
-				o.remove(q)
-				return q
-			}
-		}
-	}
-	return nil
-}
-
-// removeIf removes and returns all messages that match.
-func (o *outbox) removeIf(match func(*queued) bool) (out []*queued) {
-	for i, l := range o.levels {
-		keep := l[:0]
-		for _, q := range l {
-			if match(q) {
-				out = append(out, q)
-			} else {
-				keep = append(keep, q)
-			}
-		}
-		clear(l[len(keep):])
-		o.levels[i] = keep
-	}
-	return out
+	w.AddBefore(q.Level, q, func(x *queued) bool {
+		return x.Text == "" && (!x.toAll || (x.parts == nil && post.Standing(x.Packet) > post.Standing(q.Packet)))
+	})
 }

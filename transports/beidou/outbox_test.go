@@ -20,11 +20,11 @@ func TestABroadcastThatHasBegunGoesBeforeTheNextOne(t *testing.T) {
 	}
 	single := &queued{Message: Message{Level: fusion.Flash, Packet: []byte{1}}}
 	beginning, continuation := nextShard(), nextShard()
-	var o outbox
+	var o waiting
 	for _, q := range []*queued{single, beginning, continuation} {
 		o.add(q)
 	}
-	if got := o.levels[fusion.Flash]; !slices.Equal(got, []*queued{continuation, beginning, single}) {
+	if got := slices.Collect(o.All()); !slices.Equal(got, []*queued{continuation, beginning, single}) {
 		t.Errorf("the order is %x, %x, %x", got[0].Packet, got[1].Packet, got[2].Packet)
 	}
 }

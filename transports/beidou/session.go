@@ -122,7 +122,7 @@ func (s *session) deferWrite(sentences ...Sentence) {
 
 // complete removes a message and tells its sender, unless that was done before.
 func (s *session) complete(q *queued, err error) {
-	if s.outbox.remove(q) {
+	if s.outbox.Remove(q) {
 		s.deferred = append(s.deferred, func() { q.done(err) })
 	}
 }
@@ -141,7 +141,7 @@ func (s *session) doDueWork() (next time.Time) {
 		s.askCard(now)
 	}
 	next = earlier(silenceDeadline, s.nextCardQuery)
-	expired := s.outbox.removeIf(func(q *queued) bool {
+	expired := s.outbox.RemoveIf(func(q *queued) bool {
 		return q != s.inFlight && !q.Expires.IsZero() && now.After(q.Expires)
 	})
 	for _, q := range expired {
@@ -161,7 +161,7 @@ func (s *session) doDueWork() (next time.Time) {
 	switch {
 	case now.Before(maySendAt):
 		return earlier(next, maySendAt)
-	case s.outbox.first() != nil:
+	case s.outbox.First() != nil:
 		s.send(now)
 		return now
 	}
@@ -202,7 +202,7 @@ func (s *session) askCard(now time.Time) {
 
 // send passes the next part of the most urgent message to the terminal.
 func (s *session) send(now time.Time) {
-	q, card := s.outbox.first(), s.status.Card
+	q, card := s.outbox.First(), s.status.Card
 	if q.parts == nil || q.splitFor != card {
 		if err := s.split(q, card); err != nil {
 			s.complete(q, err)

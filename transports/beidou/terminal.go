@@ -91,7 +91,7 @@ type Terminal struct {
 
 	mu          sync.Mutex
 	status      Status
-	outbox      outbox
+	outbox      waiting
 	inFlight    *queued // the message whose first part the terminal has, without an answer yet
 	stopped     bool
 	noBroadcast bool                   // the system has refused a broadcast
@@ -117,7 +117,7 @@ func (t *Terminal) Status() Status {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	s := t.status
-	s.Waiting = t.outbox.waiting()
+	s.Waiting = t.outbox.Len()
 	if s.Condition.works() {
 		s.Next = t.cfg.Cards.next(s.Card.Number, s.Card.Period)
 	}
@@ -146,10 +146,9 @@ func (t *Terminal) enqueue(q *queued) (evicted *queued, err error) {
 	if t.stopped {
 		return nil, ErrStopped
 	}
-	if t.outbox.waiting() >= maxWaiting {
-		if evicted = t.outbox.evict(q.Level, t.inFlight); evicted == nil {
-			return nil, ErrFull
-		}
+	evicted, fits := t.outbox.MakeRoom(q.Level, maxWaiting, func(x *queued) bool { return x == t.inFlight })
+	if !fits {
+		return nil, ErrFull
 	}
 	t.outbox.add(q)
 	t.wake()
@@ -158,7 +157,7 @@ func (t *Terminal) enqueue(q *queued) (evicted *queued, err error) {
 
 func (t *Terminal) takeBack(q *queued) {
 	t.mu.Lock()
-	removed := q != t.inFlight && t.outbox.remove(q)
+	removed := q != t.inFlight && t.outbox.Remove(q)
 	if q == t.inFlight {
 		q.cancelled = true
 	}
@@ -193,7 +192,7 @@ func (t *Terminal) work(ctx context.Context) {
 // the next session, unless its sender has taken it back.
 func (t *Terminal) markUnplugged(ctx context.Context, err error) {
 	t.mu.Lock()
-	if q := t.inFlight; q != nil && q.cancelled && t.outbox.remove(q) {
+	if q := t.inFlight; q != nil && q.cancelled && t.outbox.Remove(q) {
 		defer q.done(ErrTakenBack) // runs after the unlock
 	}
 	defer t.mu.Unlock()
@@ -221,7 +220,7 @@ func (t *Terminal) setCondition(c Condition) {
 func (t *Terminal) finish() {
 	t.mu.Lock()
 	t.stopped = true
-	left := t.outbox.removeIf(func(*queued) bool { return true })
+	left := t.outbox.RemoveAll()
 	t.mu.Unlock()
 	for _, q := range left {
 		q.done(ErrStopped)

@@ -2,12 +2,12 @@ package satphone
 
 import (
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/warthog618/sms/encoding/tpdu"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/transports/outbox"
 )
 
 // Message is a text to be sent.
@@ -53,82 +53,28 @@ type outgoing struct {
 	sending      bool      // the modem is sending it
 }
 
-// outbox holds the waiting texts by precedence and age, and the sent texts that wait for delivery reports.
-type outbox struct {
-	levels [fusion.Routine + 1][]*outgoing // by precedence: most urgent first, Routine last
-	sent   []*outgoing
+// outgoingTexts holds the waiting texts, and the sent texts that wait for delivery reports.
+type outgoingTexts struct {
+	outbox.Queue[*outgoing]
+	sent []*outgoing
 }
 
-func (o *outbox) waiting() (n int) {
-	for _, l := range o.levels {
-		n += len(l)
-	}
-	return n
-}
-
-func (o *outbox) takeAll() (out []*outgoing) {
-	for i, l := range o.levels {
-		out, o.levels[i] = append(out, l...), nil
-	}
-	return out
-}
-
-// first returns the most urgent text that is due. If none is due, it returns nil and the time of the next.
-func (o *outbox) first(now time.Time) (due *outgoing, next time.Time) {
-	for _, l := range o.levels {
-		for _, m := range l {
-			if !now.Before(m.retryAt) {
-				return m, now
-			}
-			if next.IsZero() || m.retryAt.Before(next) {
-				next = m.retryAt
-			}
+// firstDue returns the most urgent text that is due. If none is due, it returns nil and the time of the next.
+func (o *outgoingTexts) firstDue(now time.Time) (due *outgoing, next time.Time) {
+	for m := range o.All() {
+		if !now.Before(m.retryAt) {
+			return m, now
+		}
+		if next.IsZero() || m.retryAt.Before(next) {
+			next = m.retryAt
 		}
 	}
 	return nil, next
 }
 
-// expired returns the texts whose lifetime is over.
-func (o *outbox) expired(now time.Time) (out []*outgoing) {
-	for _, l := range o.levels {
-		for _, m := range l {
-			if !m.Expires.IsZero() && now.After(m.Expires) {
-				out = append(out, m)
-			}
-		}
-	}
-	return out
-}
-
-// evict removes the newest of the least urgent texts, to make room for one of the given level. It returns nil
-// if none is less urgent. A text that the modem is sending stays.
-func (o *outbox) evict(level fusion.Precedence) *outgoing {
-	for l := fusion.Routine; level.Above(l); l-- {
-		for _, m := range slices.Backward(o.levels[l]) {
-			if !m.sending {
-				o.remove(m)
-				return m
-			}
-		}
-	}
-	return nil
-}
-
-// remove removes a text, and reports whether it was there.
-func (o *outbox) remove(m *outgoing) bool {
-	level := min(m.Level, fusion.Routine)
-	for i, x := range o.levels[level] {
-		if x == m {
-			o.levels[level] = append(o.levels[level][:i:i], o.levels[level][i+1:]...)
-			return true
-		}
-	}
-	return false
-}
-
 // awaitReports keeps a sent text until its delivery reports have arrived. Beyond maxWaiting texts, the oldest
 // is forgotten.
-func (o *outbox) awaitReports(m *outgoing) {
+func (o *outgoingTexts) awaitReports(m *outgoing) {
 	if m.Delivered != nil {
 		o.sent = append(o.sent[max(0, len(o.sent)+1-maxWaiting):], m)
 	}
@@ -143,7 +89,7 @@ const (
 
 // applyStatusReport handles a status report (3GPP 23.040 §9.2.3.15). If that settles a text, it returns the
 // text's Delivered callback and the argument for it.
-func (o *outbox) applyStatusReport(t *tpdu.TPDU) (callback func(bool), delivered bool) {
+func (o *outgoingTexts) applyStatusReport(t *tpdu.TPDU) (callback func(bool), delivered bool) {
 	if t.ST&statusClassMask == classStillTrying {
 		return nil, false
 	}
@@ -186,7 +132,7 @@ func (p *Phone) Offer(m Message) (takeBack func(), err error) {
 	x := &outgoing{Message: m}
 	takeBack = func() {
 		p.mu.Lock()
-		removed := !x.sending && p.outbox.remove(x)
+		removed := !x.sending && p.outbox.Remove(x)
 		p.mu.Unlock()
 		if removed {
 			x.done(ErrTakenBack)
@@ -210,13 +156,11 @@ func (p *Phone) add(m *outgoing) (evicted *outgoing, err error) {
 	if p.stopped {
 		return nil, ErrStopped
 	}
-	if p.outbox.waiting() >= maxWaiting {
-		if evicted = p.outbox.evict(m.Level); evicted == nil {
-			return nil, ErrFull
-		}
+	evicted, fits := p.outbox.MakeRoom(m.Level, maxWaiting, func(x *outgoing) bool { return x.sending })
+	if !fits {
+		return nil, ErrFull
 	}
-	level := min(m.Level, fusion.Routine)
-	p.outbox.levels[level] = append(p.outbox.levels[level], m)
+	p.outbox.Add(m.Level, m)
 	p.wake()
 	return evicted, nil
 }
@@ -228,7 +172,7 @@ func (p *Phone) withdraw(m *outgoing) bool {
 	if m.sending {
 		return false
 	}
-	p.outbox.remove(m)
+	p.outbox.Remove(m)
 	return true
 }
 

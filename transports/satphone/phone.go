@@ -100,7 +100,7 @@ type Phone struct {
 	mu      sync.Mutex
 	status  Status
 	call    *line // nil: none
-	outbox  outbox
+	outbox  outgoingTexts
 	stopped bool
 	links   []*link // to each peer; nil if there is no link
 }
@@ -118,7 +118,7 @@ func (p *Phone) Status() Status {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	s := p.status
-	s.Waiting, s.InCall = p.outbox.waiting(), p.call != nil
+	s.Waiting, s.InCall = p.outbox.Len(), p.call != nil
 	return s
 }
 
@@ -196,7 +196,7 @@ func (p *Phone) sessionEnded(ctx context.Context, err error) {
 func (p *Phone) finish() {
 	p.mu.Lock()
 	p.stopped = true
-	left := p.outbox.takeAll()
+	left := p.outbox.RemoveAll()
 	p.mu.Unlock()
 	for _, m := range left {
 		m.done(ErrStopped)

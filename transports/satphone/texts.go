@@ -205,7 +205,7 @@ func (s *session) send(ctx context.Context) (next time.Time, err error) {
 	now := time.Now()
 	s.expire(now)
 	s.mu.Lock()
-	m, next := s.outbox.first(now)
+	m, next := s.outbox.firstDue(now)
 	ready := s.status.Condition == Ready
 	if m != nil {
 		m.sending = ready
@@ -272,17 +272,17 @@ func (s *session) sendFailed(ctx context.Context, m *outgoing, err error) error 
 // can look for another way.
 func (p *Phone) expire(now time.Time) {
 	p.mu.Lock()
-	late := p.outbox.expired(now)
+	late := p.outbox.RemoveIf(func(m *outgoing) bool { return !m.Expires.IsZero() && now.After(m.Expires) })
 	p.mu.Unlock()
 	for _, m := range late {
-		p.settle(m, ErrExpired)
+		m.done(ErrExpired)
 	}
 }
 
 // settle removes a text from the queue and tells its sender the result, unless that was done before.
 func (p *Phone) settle(m *outgoing, err error) {
 	p.mu.Lock()
-	removed := p.outbox.remove(m)
+	removed := p.outbox.Remove(m)
 	p.mu.Unlock()
 	if removed {
 		m.done(err)

@@ -49,7 +49,7 @@ func FuzzNetOutlivesForgedFrames(f *testing.F) {
 		}
 		s.wait(time.Hour)
 		for i, station := range s.stations {
-			if _, next := station.Due(s.now); !next.IsZero() || len(station.outbox.packets) > 0 {
+			if _, next := station.Due(s.now); !next.IsZero() || station.outbox.packets.Len() > 0 {
 				t.Errorf("station %d doesn't come to rest", i)
 			}
 		}

@@ -1,11 +1,11 @@
 package turns
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/transports/outbox"
 )
 
 const (
@@ -27,35 +27,32 @@ type Packet struct {
 	missing       []*peer // whose receipts we await
 }
 
-// outbox holds packets until they are confirmed or given up, the most urgent first.
-type outbox struct {
-	packets []*Packet
+// window numbers packets, and holds them until they are confirmed or given up.
+type window struct {
+	packets outbox.Queue[*Packet]
 	number  byte
 }
 
-func (o *outbox) add(p *Packet, receiver *peer) {
+func (w *window) add(p *Packet, receiver *peer) {
 	p.receiver, p.unsent = receiver, true
-	o.packets = append(o.packets, p)
-	slices.SortStableFunc(o.packets, func(a, b *Packet) int { return cmp.Compare(a.Level, b.Level) })
+	w.packets.Add(p.Level, p)
 }
 
-func (o *outbox) remove(match func(*Packet) bool) { o.packets = slices.DeleteFunc(o.packets, match) }
-
-func (o *outbox) withdraw(p *Packet) bool {
-	o.remove(func(q *Packet) bool { return q == p && p.transmissions == 0 })
+func (w *window) withdraw(p *Packet) bool {
+	w.packets.RemoveIf(func(q *Packet) bool { return q == p && p.transmissions == 0 })
 	return p.transmissions == 0
 }
 
-func (o *outbox) expire(sentBefore time.Time) {
-	o.remove(func(p *Packet) bool {
+func (w *window) expire(sentBefore time.Time) {
+	w.packets.RemoveIf(func(p *Packet) bool {
 		return p.transmissions > 0 && (len(p.missing) == 0 || p.firstSent.Before(sentBefore))
 	})
 }
 
 // next returns the most urgent packet that may be transmitted and matches, or nil.
-func (o *outbox) next(match func(*Packet) bool) *Packet {
+func (w *window) next(match func(*Packet) bool) *Packet {
 	unconfirmed := 0
-	for _, p := range o.packets {
+	for p := range w.packets.All() {
 		if p.unsent && (p.transmissions > 0 || unconfirmed < maxUnconfirmed) && match(p) {
 			return p
 		}
@@ -71,13 +68,13 @@ func levelOf(p *Packet) fusion.Precedence {
 	return p.Level
 }
 
-func (o *outbox) unsentFor(receiver *peer) fusion.Precedence {
-	return levelOf(o.next(func(p *Packet) bool { return p.receiver == receiver }))
+func (w *window) unsentFor(receiver *peer) fusion.Precedence {
+	return levelOf(w.next(func(p *Packet) bool { return p.receiver == receiver }))
 }
 
 // levelFor returns the level of the most urgent packet that a station has yet to get or to confirm.
-func (o *outbox) levelFor(station *peer) fusion.Precedence {
-	for _, p := range o.packets {
+func (w *window) levelFor(station *peer) fusion.Precedence {
+	for p := range w.packets.All() {
 		if p.receiver == station || slices.Contains(p.missing, station) {
 			return p.Level
 		}
@@ -86,11 +83,11 @@ func (o *outbox) levelFor(station *peer) fusion.Precedence {
 }
 
 // take notes a transmission. Silent stations aren't asked to confirm a packet for all.
-func (o *outbox) take(now time.Time, p *Packet, peers []*peer) numbered {
+func (w *window) take(now time.Time, p *Packet, peers []*peer) numbered {
 	if p.transmissions == 0 {
-		o.number++
-		o.remove(func(old *Packet) bool { return old.transmissions > 0 && old.number == o.number })
-		p.number, p.firstSent = o.number, now
+		w.number++
+		w.packets.RemoveIf(func(old *Packet) bool { return old.transmissions > 0 && old.number == w.number })
+		p.number, p.firstSent = w.number, now
 		for _, station := range peers {
 			if station == p.receiver || p.To == All && !station.silent {
 				p.missing = append(p.missing, station)
@@ -103,19 +100,19 @@ func (o *outbox) take(now time.Time, p *Packet, peers []*peer) numbered {
 }
 
 // settle stops awaiting a station's receipts for the packets that match.
-func (o *outbox) settle(station *peer, match func(*Packet) bool) {
-	for _, p := range o.packets {
+func (w *window) settle(station *peer, match func(*Packet) bool) {
+	for p := range w.packets.All() {
 		if i := slices.Index(p.missing, station); i >= 0 && match(p) {
 			p.missing = slices.Delete(p.missing, i, i+1)
 		}
 	}
-	o.expire(time.Time{})
+	w.expire(time.Time{})
 }
 
 // repeatFor queues again what a station has left unconfirmed in its turn.
-func (o *outbox) repeatFor(station *peer) {
-	o.settle(station, func(p *Packet) bool { return p.transmissions >= maxTransmissions })
-	for _, p := range o.packets {
+func (w *window) repeatFor(station *peer) {
+	w.settle(station, func(p *Packet) bool { return p.transmissions >= maxTransmissions })
+	for p := range w.packets.All() {
 		p.unsent = p.unsent || slices.Contains(p.missing, station)
 	}
 }

@@ -20,7 +20,7 @@ const (
 type Station struct {
 	cfg    Config
 	peers  []*peer
-	outbox outbox
+	outbox window
 	access access
 	roll   rollCall
 	said   statement

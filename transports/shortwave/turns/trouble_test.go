@@ -35,7 +35,7 @@ func TestBusyNetMakesNobodySilent(t *testing.T) {
 						return true
 					}
 				}
-				return !slices.ContainsFunc(s.stations, func(x *Station) bool { return len(x.outbox.packets) > 0 })
+				return !slices.ContainsFunc(s.stations, func(x *Station) bool { return x.outbox.packets.Len() > 0 })
 			})
 		})
 	}
