@@ -6,6 +6,7 @@ import (
 	"go/parser"
 	source "go/token"
 	"go/types"
+	"path"
 	"path/filepath"
 	"reflect"
 	"regexp"
@@ -24,8 +25,10 @@ type sources struct {
 func newSources(t *testing.T) sources { return sources{t, map[string][]*ast.File{}} }
 
 // specsOf lists the constants, variables and types of the package that declares t.
-func (s sources) specsOf(t reflect.Type) (specs []ast.Spec) {
-	folder, ours := strings.CutPrefix(t.PkgPath(), "github.com/guantong-net/guantong/")
+func (s sources) specsOf(t reflect.Type) []ast.Spec { return s.specsIn(t.PkgPath()) }
+
+func (s sources) specsIn(pkgPath string) (specs []ast.Spec) {
+	folder, ours := strings.CutPrefix(pkgPath, "github.com/guantong-net/guantong/")
 	if ours && s.packages[folder] == nil {
 		names, _ := filepath.Glob(filepath.Join("../..", folder, "*.go")) // the pattern is valid
 		for _, name := range names {
@@ -118,17 +121,37 @@ func (s sources) valuesOfField(owner reflect.Type, name string) []string {
 
 // declarationOf finds a named type. The declaration is empty if the type isn't ours.
 func (s sources) declarationOf(t reflect.Type) *ast.TypeSpec {
-	for _, spec := range s.specsOf(t) {
-		if declaration, is := spec.(*ast.TypeSpec); is && declaration.Name.Name == t.Name() {
+	return s.declarationIn(t.PkgPath(), t.Name())
+}
+
+func (s sources) declarationIn(pkgPath, name string) *ast.TypeSpec {
+	for _, spec := range s.specsIn(pkgPath) {
+		if declaration, is := spec.(*ast.TypeSpec); is && declaration.Name.Name == name {
 			return declaration
 		}
 	}
 	return new(ast.TypeSpec)
 }
 
+// definitionOf gives what a named type is defined as. It follows a definition such as "type T other.T".
+func (s sources) definitionOf(t reflect.Type) ast.Expr {
+	definition := s.declarationOf(t).Type
+	foreign, is := definition.(*ast.SelectorExpr)
+	if !is {
+		return definition
+	}
+	for _, spec := range s.specsOf(t) {
+		imported, is := spec.(*ast.ImportSpec)
+		if is && path.Base(stringLiteral(imported.Path)) == types.ExprString(foreign.X) {
+			return s.declarationIn(stringLiteral(imported.Path), foreign.Sel.Name).Type
+		}
+	}
+	return definition
+}
+
 // commentOfField gives the comments above and beside a field.
 func (s sources) commentOfField(owner reflect.Type, name string) string {
-	fields, is := s.declarationOf(owner).Type.(*ast.StructType)
+	fields, is := s.definitionOf(owner).(*ast.StructType)
 	if !is {
 		return ""
 	}

@@ -8,38 +8,10 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/warning"
 )
 
 // OwnNotice is a notice as one of its recipients sees it. A page shows it until it is confirmed or has ended.
-type OwnNotice struct {
-	ID          fusion.ID        // the notice's ID
-	Kind        state.NoticeKind // the step of a warning, or a call list
-	Hazard      warning.Hazard   // the hazard's event code
-	Colour      warning.Colour   // the warning's level
-	Title       string           // the headline
-	Description string           // what is expected
-	Instruction string           // what people should do
-	Issuer      string           // the office that issued it
-	Exercise    string           // the exercise's name; empty: it is real
-	At          state.Millis     // when this site got it
-	Ends        state.Millis     // when the warning expires
-	Replaces    []fusion.ID      // the earlier notices that it replaces
-	Cause       state.NoticeEnd  // why it has ended
-	MustConfirm bool             // the recipient must confirm it
-	Delivered   state.Millis     // when it reached the recipient
-	Read        state.Millis     // when the recipient read it
-	Confirmed   state.Millis     // when the recipient confirmed it
-	// Order and OrderMessage name the order for which this is a call list. Confirming one confirms both.
-	Order        fusion.ID
-	OrderMessage fusion.ID // the order's message
-	CallsOff     fusion.ID // the order whose end this call list tells of
-	OrderStands  bool      // an all-clear for somebody under an order to evacuate, who must not return
-	// Answers is present if the notice takes answers.
-	Answers  *state.Answers
-	Division warning.Division // the recipient's, in which the answers count
-	Place    string           // the name of the warning's area
-}
+type OwnNotice notify.OwnNotice
 
 // OwnNotices reads warnings and call lists as their recipients see them.
 type OwnNotices struct {
