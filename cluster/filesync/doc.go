@@ -6,6 +6,8 @@
 // to the node port (mux.Files). The package imports no Raft and no TLS: connections and the list of voters
 // are passed in. Imported by cluster and cmd.
 //
+// Base maps travel the same way, but package basemap keeps them, and asks for each range.
+//
 // Invariants:
 //   - A file counts only when it is complete, its hash was checked, and it is synced. An interrupted transfer
 //     continues.

@@ -55,6 +55,8 @@ type Config struct {
 	Rate   int    // octets per second sent to other nodes [DefaultRate]
 	Now    func() time.Time
 	Log    *slog.Logger
+
+	MapPath func(fusion.ID) string // where this node keeps a base map; may be nil
 }
 
 // Keeper stores this node's copies of the site's files. It is safe for concurrent use.
@@ -84,7 +86,7 @@ func New(cfg Config) *Keeper {
 	return &Keeper{
 		cfg: cfg, store: cfg.Store, client: &client{dial: cfg.Dial, limiter: p}, wake: make(chan struct{}, 1),
 		surveyDue: make(chan struct{}, 1), lastAnswer: make(map[string]time.Time),
-		server: &Server{store: cfg.Store, bursts: cfg.Bursts, limiter: p, log: cfg.Log},
+		server: &Server{store: cfg.Store, bursts: cfg.Bursts, mapPath: cfg.MapPath, limiter: p, log: cfg.Log},
 	}
 }
 

@@ -33,7 +33,8 @@ type Bursts interface {
 // Server answers other nodes.
 type Server struct {
 	store   Store
-	bursts  Bursts // may be nil
+	bursts  Bursts                 // may be nil
+	mapPath func(fusion.ID) string // may be nil
 	limiter *sendLimiter
 	log     *slog.Logger
 
@@ -99,6 +100,8 @@ func (s *Server) answer(ctx context.Context, conn net.Conn, in io.Reader, r requ
 		return s.fetch(ctx, conn, r, s.store.OpenFile)
 	case askFetchPart:
 		return s.fetch(ctx, conn, r, s.store.OpenPart)
+	case askFetchMap:
+		return s.fetch(ctx, conn, r, s.openMap)
 	case askParts:
 		return reply(conn, s.parts(r))
 	case askPush:

@@ -32,6 +32,7 @@ const (
 	askCopies    kind = 5 // Bursts → Copies
 	askParts     kind = 6 // Names → Sizes of incomplete files
 	askFetchPart kind = 7 // like askFetch, for an incomplete file
+	askFetchMap  kind = 8 // like askFetch, for the base map whose ID is Names[0]
 )
 
 // Requests and answers are CBOR after a length of four octets, big-endian. A connection carries one request
@@ -57,7 +58,7 @@ type answer struct {
 }
 
 func (r request) check() error {
-	needsOneName := r.Kind == askFetch || r.Kind == askPush || r.Kind == askFetchPart
+	needsOneName := r.Kind == askFetch || r.Kind == askPush || r.Kind == askFetchPart || r.Kind == askFetchMap
 	switch {
 	case len(r.Names) > MaxNames || len(r.Bursts) > MaxNames:
 		return fmt.Errorf("%w: it asks after too much", frame.ErrInvalid)

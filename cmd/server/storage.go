@@ -110,13 +110,13 @@ func (s *storage) stateHash() (string, error) {
 func (s *storage) openBaseMaps(context.Context) (err error) {
 	c := basemap.Config{
 		Node: s.cfg.Node, Dir: filepath.Join(s.cfg.Data, "maps"), Servers: s.cfg.Maps.Servers,
-		CacheSize: int64(s.cfg.Maps.Cache), CopyRate: int64(s.cfg.Nodes.FilesRate), Record: s.node,
+		CacheSize: int64(s.cfg.Maps.Cache), Record: s.node,
 		// Maps stop well before photos and recordings would.
 		Room: func(octets int64) error { return s.uploadRoom(octets + int64(s.cfg.Disk.Warn)/2) },
 		Now:  time.Now, Log: s.log, OnDamage: s.node.NoteDamage,
 	}
 	if s.nodes.port != nil {
-		c.Others = s.nodes.requests()
+		c.Others, c.Fetch, c.RateFrom04 = s.nodes.requests(), s.fileSync.FetchMap, int64(s.cfg.Nodes.FilesRate)
 	}
 	s.baseMaps, err = basemap.Open(c)
 	return err

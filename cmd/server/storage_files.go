@@ -20,6 +20,7 @@ func (s *storage) newFileSync() *filesync.Keeper {
 		Node: s.cfg.Node, Store: s.files, Bursts: ownBursts{s}, Record: filesync.Recorded{Record: s.node},
 		Peers: s.node.OtherNodes, Rate: int(s.cfg.Nodes.FilesRate),
 		Now: time.Now, Log: s.log,
+		MapPath: func(id fusion.ID) string { return s.baseMaps.PathOf(id) }, // the maps are opened later
 		Dial: func(context.Context, string, string) (net.Conn, error) {
 			return nil, fusion.E(fusion.CutOff, "no_node_port", "this node has no port for others")
 		},

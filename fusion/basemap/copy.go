@@ -1,30 +1,21 @@
 package basemap
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"net/http"
-	"os"
 	"slices"
 	"sync"
 	"time"
 
-	"golang.org/x/time/rate"
-
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/basemap/intake"
 	"github.com/guantong-net/guantong/fusion/basemap/tile"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/storage/files"
 )
 
 const (
-	// A step copies as much as the rate allows in a second, and at most maxStep octets.
-	maxStep     = 256 << 20
-	stepTimeout = time.Minute
 	// damagedPause is the wait after a file has arrived with the wrong hash. It doubles each time.
 	damagedPause    = 10 * time.Minute
 	maxDamagedPause = 24 * time.Hour
@@ -35,12 +26,13 @@ var (
 	errCopyDamaged = fusion.E(fusion.Broken, "map_copy_damaged", "the other node's file is damaged")
 )
 
-// copier fetches the files that this node lacks. It copies in steps, so that a large file holds up no other.
+// copier decides which lacking file is fetched from which node. It takes one range of each in turn, so that a large
+// file holds up no other.
 type copier struct {
 	Config
 	shelf *shelf
 	wake  chan struct{}
-	pace  *rate.Limiter
+	parts map[fusion.ID]*files.Part // stay open between steps, since opening reads them; only Run uses them
 
 	mu       sync.Mutex
 	attempts map[fusion.ID]attempt // has only the files that are lacking
@@ -55,8 +47,7 @@ type attempt struct {
 }
 
 func newCopier(cfg Config, s *shelf) *copier {
-	return &copier{Config: cfg, shelf: s, wake: make(chan struct{}, 1),
-		pace: rate.NewLimiter(rate.Limit(cfg.CopyRate), int(min(cfg.CopyRate, maxStep)))}
+	return &copier{Config: cfg, shelf: s, wake: make(chan struct{}, 1), parts: make(map[fusion.ID]*files.Part)}
 }
 
 func (c *copier) attemptAt(id fusion.ID) attempt {
@@ -66,9 +57,9 @@ func (c *copier) attemptAt(id fusion.ID) attempt {
 }
 
 // advance takes one step for each lacking file, and asks to be called again if one has succeeded.
-func (c *copier) advance(ctx context.Context, files []state.MapFile) {
+func (c *copier) advance(ctx context.Context, listed []state.MapFile) {
 	attempts := make(map[fusion.ID]attempt)
-	for _, f := range files {
+	for _, f := range listed {
 		c.shelf.verifyIfDoubted(ctx, f)
 		if c.shelf.hasIntact(f) {
 			continue
@@ -86,6 +77,7 @@ func (c *copier) advance(ctx context.Context, files []state.MapFile) {
 			c.Log.Warn("this node lacks a base map", "map", f.Label.Name, "error", err)
 		}
 	}
+	c.closePartsExcept(attempts)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.attempts = attempts
@@ -115,55 +107,82 @@ func (c *copier) sources(id fusion.ID) []string {
 	return slices.Concat(names[first:], names[:first])
 }
 
+// step adds the next range to a file, and shelves the file when it is complete. It returns the node that sent it.
 func (c *copier) step(ctx context.Context, f state.MapFile) (node string, err error) {
-	part := c.shelf.path(f.ID) + partSuffix
-	if sizeOf(part) < f.Content.Size {
-		if node, err = c.extend(ctx, f, part); err != nil || sizeOf(part) < f.Content.Size {
+	var data []byte
+	if offset := c.offsetOf(f.ID); offset < f.Content.Size {
+		if node, data, err = c.fetch(ctx, f.ID, offset, f.Content.Size-offset); err != nil {
 			return node, err
 		}
 	}
-	hash, _, err := intake.Hash(ctx, part)
+	part, err := c.partOf(ctx, f)
 	if err != nil {
 		return node, err
 	}
-	if hash != f.Content.Hash {
-		return node, errors.Join(errCopyDamaged, os.Remove(part))
+	if _, err = part.Write(data); err == nil && part.Offset() < part.Size() {
+		return node, nil
 	}
-	return node, c.shelf.put(f.ID, part)
+	defer c.closePart(f.ID) // after a failure too, since only reading it again shows what the disk has
+	if err == nil {
+		err = part.Commit()
+	}
+	if fusion.ReasonOf(err) == "hash_mismatch" {
+		err = errCopyDamaged
+	}
+	return node, err
 }
 
-// extend appends the next octets to a partial file, from the first node that has them.
-func (c *copier) extend(ctx context.Context, f state.MapFile, part string) (node string, err error) {
-	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
-	defer cancel()
-	offset := sizeOf(part)
-	length := min(f.Content.Size-offset, int64(c.pace.Burst()))
-	span := http.Header{"Range": {fmt.Sprintf("bytes=%d-%d", offset, offset+length-1)}}
-	for _, node := range c.sources(f.ID) {
-		body, err := c.ask(ctx, node, "files/"+f.ID.String(), span)
-		if err != nil {
-			continue
-		}
-		if err = cmp.Or(c.room(f.Content.Size-offset), c.pace.WaitN(ctx, int(length))); err == nil {
-			err = writeAt(part, offset, io.LimitReader(body, length))
-		}
-		_ = body.Close()
-		if sizeOf(part) > offset {
-			return node, nil // a slow link has brought less than was asked for
-		}
-		return node, cmp.Or(err, io.ErrNoProgress)
+// fetch gets the next range from the first node that has it. A broken link may bring only its beginning.
+func (c *copier) fetch(ctx context.Context, id fusion.ID, offset, rest int64) (node string, _ []byte, _ error) {
+	noRoom := c.room(rest)
+	if noRoom != nil {
+		rest = 1 // only finds a node that can lend tiles
 	}
-	return "", errNoSource
+	for _, node := range c.sources(id) {
+		data, err := c.Fetch(ctx, node, id, offset, rest)
+		if runs04(err) {
+			data = c.fetchFrom04(ctx, node, id, offset, rest)
+		}
+		if len(data) > 0 {
+			return node, data, noRoom
+		}
+	}
+	return "", nil, errNoSource
 }
 
-// writeAt writes into a file, and waits for the disk.
-func writeAt(name string, offset int64, r io.Reader) error {
-	f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE, 0o600)
-	if err != nil {
-		return err
+func (c *copier) offsetOf(id fusion.ID) int64 {
+	if part := c.parts[id]; part != nil {
+		return part.Offset()
 	}
-	_, err = io.Copy(io.NewOffsetWriter(f, offset), r)
-	return errors.Join(err, f.Sync(), f.Close())
+	return sizeOf(c.shelf.path(id) + partSuffix)
+}
+
+// partOf begins or resumes a file's partial copy.
+func (c *copier) partOf(ctx context.Context, f state.MapFile) (*files.Part, error) {
+	if part := c.parts[f.ID]; part != nil {
+		return part, nil
+	}
+	shelve := func(path string) error { return c.shelf.put(f.ID, path) }
+	path, name := c.shelf.path(f.ID)+partSuffix, files.Prefix+f.Content.Hash
+	part, err := files.ReceivePlain(ctx, path, name, f.Content.Size, shelve)
+	if err == nil {
+		c.parts[f.ID] = part
+	}
+	return part, err
+}
+
+func (c *copier) closePart(id fusion.ID) {
+	_ = c.parts[id].Close() // whatever is lost is fetched again
+	delete(c.parts, id)
+}
+
+// closePartsExcept closes the partial copies of files that are no longer lacking.
+func (c *copier) closePartsExcept(lacking map[fusion.ID]attempt) {
+	for id := range c.parts {
+		if _, lacks := lacking[id]; !lacks {
+			c.closePart(id)
+		}
+	}
 }
 
 // borrowTile gets one tile of a lacking file from another node.

@@ -5,7 +5,12 @@
 // upload, or an area that is fetched. The job checks the file, and only then enters it in the record. The
 // other nodes copy it from any node that has it, and ask that node for single tiles until they are done.
 //
-// Package filesync doesn't copy the maps. Its files may be encrypted, whereas SQLite must open a map by its path.
+// Package filesync transfers the ranges, and a files.Part resumes and verifies a copy. But the maps are not in the
+// store of attachments, nor on filesync's list of lacking files:
+//   - That store may be encrypted, whereas SQLite must open a map by its path.
+//   - It reads a whole file before it opens it, and sets a damaged one aside. A map has up to 50 GB, and most tiles
+//     of a damaged one are good.
+//   - Two maps would keep both of filesync's workers from recordings for hours.
 //
 // clients/api serves a Library, and cmd/server connects it to the other nodes.
 package basemap

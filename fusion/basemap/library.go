@@ -31,13 +31,15 @@ type Config struct {
 	Dir       string
 	Servers   []tileserver.Settings
 	CacheSize int64 // octets
-	CopyRate  int64 // octets a second from other nodes
 	Record    Record
 	Others    Others                   // nil: there are no other nodes
+	Fetch     Fetch                    // needed with Others
 	Room      func(octets int64) error // fails if the disk can't spare that much
 	OnDamage  func(cause error)        // is told of a damaged file; may be nil
 	Now       func() time.Time
 	Log       *slog.Logger
+
+	RateFrom04 int64 // octets a second from a node of release 0.4
 }
 
 // Library is one node's base maps. It is safe for concurrent use.
@@ -100,6 +102,7 @@ func (l *Library) Run(ctx context.Context) error {
 		l.warn("the folder of base maps can't be brought up to date", l.survey(ctx))
 	}
 	running.Wait()
+	l.copier.closePartsExcept(nil)
 	l.shelf.close()
 	return nil
 }

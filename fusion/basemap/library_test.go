@@ -105,6 +105,38 @@ func TestALaterNodeCopiesAMapAndSaysHowFarItIs(t *testing.T) {
 	}
 }
 
+func TestACopyGoesOnAfterARestart(t *testing.T) {
+	s := newSite(t)
+	id := s.add(s.start("a"), yongjia(), tiles.PNG(t), "wgs84")
+	s.wantCopy(s.start("b"), 2, "copying")
+	b := s.start("b")
+	s.wantCopy(b, 1, "here")
+	s.nodes["a"] = nil
+	s.wantTile(b, id.String(), yongjia())
+}
+
+func TestAPartialCopyThatRottedIsNotKept(t *testing.T) {
+	s := newSite(t)
+	id := s.add(s.start("a"), yongjia(), tiles.PNG(t), "wgs84")
+	s.wantCopy(s.start("b"), 2, "copying")
+	b := s.start("b")
+	succeed(writeAt(b.PathOf(id)+partSuffix, 6000, strings.NewReader("rot")))
+	s.wantCopy(b, 1, "map_copy_damaged")
+	s.now = s.now.Add(damagedPause)
+	s.wantCopy(b, 3, "here")
+}
+
+func TestACopyGoesOnFromANodeOfThePreviousRelease(t *testing.T) {
+	s := newSite(t)
+	id := s.add(s.start("a"), yongjia(), tiles.PNG(t), "wgs84")
+	b := s.start("b")
+	s.wantCopy(b, 1, "copying")
+	s.old = "a"
+	s.wantCopy(b, 1, "here")
+	s.nodes["a"] = nil
+	s.wantTile(b, id.String(), yongjia())
+}
+
 func TestADamagedCopyIsReplacedFromAnotherNode(t *testing.T) {
 	s := newSite(t)
 	a := s.start("a")

@@ -30,8 +30,15 @@ type Others interface {
 	Ask(node string, r *http.Request) (*http.Response, error)
 }
 
+// Fetch returns a range of a map's file from another node, where PathOf finds it. The range may be shorter than
+// length. After an error it is what has arrived. Package filesync implements it.
+type Fetch func(ctx context.Context, node string, id fusion.ID, offset, length int64) ([]byte, error)
+
+// PathOf returns where this node keeps a map's file, if it has it. It doesn't ask the record, which may be older
+// here than at the node that copies the file.
+func (l *Library) PathOf(id fusion.ID) string { return l.shelf.path(id) }
+
 // ForNodes answers other nodes. Use it only for connections that are proved to come from a node of this site.
-// It serves files without asking the record, which may be older here than at the asking node.
 func (l *Library) ForNodes() http.Handler {
 	routes := http.NewServeMux()
 	routes.HandleFunc("GET "+NodePath+"status", func(w http.ResponseWriter, r *http.Request) {
@@ -42,13 +49,7 @@ func (l *Library) ForNodes() http.Handler {
 		}
 		_ = json.NewEncoder(w).Encode(l.ownStatus(files)) // it fails only if the other node is gone
 	})
-	routes.HandleFunc("GET "+NodePath+"files/{id}", func(w http.ResponseWriter, r *http.Request) {
-		if id, err := fusion.ParseID(r.PathValue("id")); err == nil {
-			http.ServeFile(w, r, l.shelf.path(id))
-		} else {
-			http.NotFound(w, r)
-		}
-	})
+	routes.HandleFunc("GET "+NodePath+"files/{id}", l.serveTo04)
 	routes.HandleFunc("GET "+NodePath+"files/{id}/{z}/{x}/{y}", func(w http.ResponseWriter, r *http.Request) {
 		if data, err := l.lendTile(r); err == nil {
 			_, _ = w.Write(data)

@@ -3,11 +3,9 @@ package basemap
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
+	"errors"
 	"fmt"
-	"io"
-	"os"
+	"io/fs"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -50,23 +48,17 @@ func (s *shelf) doubt(id fusion.ID) {
 // verifyIfDoubted compares a doubted file with its hash.
 func (s *shelf) verifyIfDoubted(ctx context.Context, f state.MapFile) {
 	if s.conditionOf(f.ID) == doubted {
-		const fullSpeed = 0
-		s.verify(ctx, f, fullSpeed)
+		s.verify(ctx, f, files.FullSpeed)
 	}
 }
 
 // verify compares a file with its hash, at a rate in octets a second.
 func (s *shelf) verify(ctx context.Context, f state.MapFile, rate int64) {
-	file, err := os.Open(s.path(f.ID))
-	if err != nil {
+	hash, _, err := files.HashPlain(ctx, s.path(f.ID), rate)
+	if ctx.Err() != nil || errors.Is(err, fs.ErrNotExist) || osdir.IsEnvironmental(err) {
 		return // a lacking file is copied anyway
 	}
-	defer func() { _ = file.Close() }()
-	sum := sha256.New()
-	if _, err = io.Copy(sum, files.Paced(ctx, file, rate)); ctx.Err() != nil || osdir.IsEnvironmental(err) {
-		return
-	}
-	if err == nil && hex.EncodeToString(sum.Sum(nil)) == f.Content.Hash {
+	if err == nil && hash == f.Content.Hash {
 		s.setCondition(f.ID, trusted)
 		return
 	}

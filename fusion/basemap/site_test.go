@@ -9,12 +9,11 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"path/filepath"
 	"slices"
 	"testing"
 	"time"
-
-	"golang.org/x/time/rate"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/basemap/tile"
@@ -46,6 +45,7 @@ type site struct {
 	now       time.Time
 	diskErr   error
 	quorumErr error
+	old       string // the node that runs release 0.4
 }
 
 func newSite(t *testing.T) *site {
@@ -65,12 +65,26 @@ func (s *site) start(node string) *Library {
 	l := must(Open(Config{
 		Node: node, Dir: filepath.Join(s.dir, node), Servers: s.servers, Record: s, Others: othersOf{s, node},
 		Room: func(int64) error { return s.diskErr }, Now: func() time.Time { return s.now },
-		Log: slog.New(slog.DiscardHandler),
+		Log: slog.New(slog.DiscardHandler), Fetch: s.fetch,
 	}))
-	l.copier.pace = rate.NewLimiter(rate.Inf, 5000)
+	s.t.Cleanup(func() { l.copier.closePartsExcept(nil) })
 	s.t.Cleanup(l.shelf.close)
 	s.nodes[node] = l
 	return l
+}
+
+func (s *site) fetch(_ context.Context, node string, id fusion.ID, offset, length int64) ([]byte, error) {
+	switch {
+	case s.nodes[node] == nil:
+		return nil, errors.New("down")
+	case node == s.old:
+		return nil, fusion.E(fusion.BadRequest, "unknown_request", "")
+	}
+	data, err := os.ReadFile(s.nodes[node].PathOf(id))
+	if err != nil {
+		return nil, err
+	}
+	return data[offset : offset+min(length, 5000)], nil
 }
 
 type othersOf struct {

@@ -3,7 +3,10 @@ package basemap
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
+	"io"
+	"os"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/basemap/intake"
@@ -59,4 +62,14 @@ func (l *Library) Append(id fusion.ID, offset int64, piece []byte) (Job, error) 
 		}
 		return nil
 	})
+}
+
+// writeAt writes into a file, and waits for the disk.
+func writeAt(name string, offset int64, r io.Reader) error {
+	f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = io.Copy(io.NewOffsetWriter(f, offset), r)
+	return errors.Join(err, f.Sync(), f.Close())
 }

@@ -2,8 +2,6 @@ package intake
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"io"
 	"os"
@@ -13,6 +11,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/basemap/pmtiles"
 	"github.com/guantong-net/guantong/fusion/basemap/tile"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/storage/files"
 )
 
 // Options are what a check needs besides the file.
@@ -61,7 +60,7 @@ func Check(ctx context.Context, name string, o Options) (Result, error) {
 	if err != nil {
 		return r, tile.Damaged(err)
 	}
-	r.Content.Hash, r.Content.Size, err = Hash(ctx, name)
+	r.Content.Hash, r.Content.Size, err = files.HashPlain(ctx, name, files.FullSpeed)
 	return r, err
 }
 
@@ -83,21 +82,6 @@ func Open(ctx context.Context, name string) (tile.File, error) {
 		return nil, errors.Join(err, source.Close())
 	}
 	return f, nil
-}
-
-// Hash returns a file's SHA-256 and its size.
-func Hash(ctx context.Context, name string) (hash string, size int64, err error) {
-	f, err := os.Open(name)
-	if err != nil {
-		return "", 0, err
-	}
-	closeFile := func() { _ = f.Close() } // it is only read
-	defer closeFile()
-	stop := context.AfterFunc(ctx, closeFile)
-	defer stop()
-	sum := sha256.New()
-	size, err = io.Copy(sum, f)
-	return hex.EncodeToString(sum.Sum(nil)), size, err
 }
 
 func openSized(name string) (*os.File, int64, error) {

@@ -12,5 +12,6 @@
 //   - A content is verified before it is opened. The store lacks a damaged one.
 //   - Nothing is written that would use the disk's reserve (Config.Room).
 //
-// The package owns its directory. cmd, clients and cluster/filesync import it.
+// The package owns its directory. cmd, clients and cluster/filesync import it. Package basemap receives and
+// verifies its own files with it.
 package files

@@ -1,6 +1,7 @@
 package files
 
 import (
+	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
@@ -32,13 +33,22 @@ const (
 // interruption, the next Part of the same name resumes at the same offset. The content is stored only after
 // Commit has checked the hash. Not safe for concurrent use.
 type Part struct {
-	store    *Store
+	to       destination
 	name     string
 	size     int64
 	file     *sealed.File
 	hash     hash.Hash
 	offset   int64
 	unsynced int64 // octets written since the last sync
+}
+
+// destination is where a Part goes: into a Store, or to a plain file.
+type destination struct {
+	vault   sealed.Vault
+	room    func(octets int64) error
+	sync    func(syncer) error
+	keep    func(path string) error // takes over the checked and synced file
+	release func()
 }
 
 // Receive begins or resumes an incoming content of this size. Errors: Conflict file_here if it is stored
@@ -54,9 +64,22 @@ func (s *Store) Receive(name string, size int64) (*Part, error) {
 	if err := s.claim(name); err != nil {
 		return nil, err
 	}
-	p := &Part{store: s, name: name, size: size, hash: sha256.New()}
-	if err := p.open(path); err != nil {
-		s.release(name)
+	return openPart(context.Background(), path, name, size, destination{vault: s.cfg.Vault, room: s.cfg.Room,
+		sync: s.sync, keep: func(path string) error { return s.moveIntoStore(path, name) },
+		release: func() { s.release(name) }})
+}
+
+// ReceivePlain begins or resumes a file at path that belongs to no Store, and isn't encrypted. It reads what has come
+// before, which may take minutes. Commit calls keep, which must move the file. The caller watches the disk's room.
+func ReceivePlain(ctx context.Context, path, name string, size int64, keep func(path string) error) (*Part, error) {
+	return openPart(ctx, path, name, size, destination{room: func(int64) error { return nil }, sync: syncer.Sync,
+		keep: keep, release: func() {}})
+}
+
+func openPart(ctx context.Context, path, name string, size int64, to destination) (*Part, error) {
+	p := &Part{to: to, name: name, size: size, hash: sha256.New()}
+	if err := p.open(ctx, path); err != nil {
+		to.release()
 		return nil, err
 	}
 	return p, nil
@@ -99,13 +122,13 @@ func (s *Store) release(name string) {
 }
 
 // open resumes what has come before. If that is longer than the content, it is wrong and discarded.
-func (p *Part) open(path string) error {
-	f, err := p.store.cfg.Vault.Resume(path)
+func (p *Part) open(ctx context.Context, path string) error {
+	f, err := p.to.vault.Resume(path)
 	if errors.Is(err, sealed.ErrNotSealed) { // the file's header is damaged: treat the file as missing
 		err = errors.Join(os.Remove(path), fs.ErrNotExist)
 	}
 	if errors.Is(err, fs.ErrNotExist) {
-		f, err = p.store.cfg.Vault.Create(path)
+		f, err = p.to.vault.Create(path)
 	}
 	if err != nil {
 		return fmt.Errorf("receive file: %w", err)
@@ -115,13 +138,13 @@ func (p *Part) open(path string) error {
 		err = f.Truncate(p.size)
 	}
 	if err == nil {
-		p.offset, err = io.Copy(p.hash, f)
+		p.offset, err = io.Copy(p.hash, Paced(ctx, f, FullSpeed))
 	}
 	if err == nil && p.offset > p.size {
 		err = p.restart()
 	}
 	if err == nil {
-		err = p.store.cfg.Room(p.size - p.offset)
+		err = p.to.room(p.size - p.offset)
 	}
 	if err != nil {
 		_ = f.Close()
@@ -133,7 +156,7 @@ func (p *Part) open(path string) error {
 func (p *Part) restart() error {
 	p.offset = 0
 	p.hash.Reset()
-	return p.file.Restart(p.store.cfg.Vault)
+	return p.file.Restart(p.to.vault)
 }
 
 // Size returns the size of the whole content.
@@ -163,7 +186,7 @@ func (p *Part) Write(b []byte) (int, error) {
 // flush syncs what was written, and checks that there is room for the rest.
 func (p *Part) flush() error {
 	p.unsynced = 0
-	return errors.Join(p.store.sync(p.file), p.store.cfg.Room(p.size-p.offset))
+	return errors.Join(p.to.sync(p.file), p.to.room(p.size-p.offset))
 }
 
 // Commit checks the content and stores it permanently, with its directory synced. If the hash is wrong, the
@@ -181,10 +204,10 @@ func (p *Part) Commit() error {
 	if err := p.file.Finish(p.size); err != nil {
 		return fmt.Errorf("receive file: %w", err)
 	}
-	if err := p.store.sync(p.file); err != nil {
+	if err := p.to.sync(p.file); err != nil {
 		return fmt.Errorf("receive file: %w", err)
 	}
-	if err := p.store.moveIntoStore(path, p.name); err != nil {
+	if err := p.to.keep(path); err != nil {
 		return fmt.Errorf("receive file: %w", err)
 	}
 	return nil
@@ -193,7 +216,7 @@ func (p *Part) Commit() error {
 // Close closes the Part. What has come stays for the next one.
 func (p *Part) Close() error {
 	err := p.file.Close()
-	p.store.release(p.name)
+	p.to.release()
 	return err
 }
 

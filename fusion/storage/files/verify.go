@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -170,6 +171,21 @@ func (s *Store) Scrub(ctx context.Context, rate int64) error {
 	s.countDamaged()
 	return failed
 }
+
+// HashPlain returns the SHA-256 in hexadecimal digits, and the size, of a file that belongs to no Store. It reads
+// at a rate in octets a second.
+func HashPlain(ctx context.Context, path string, rate int64) (digits string, size int64, _ error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return "", 0, err
+	}
+	defer func() { _ = f.Close() }() // it is only read
+	name, size, err := hashOf(Paced(ctx, f, rate), sha256.New())
+	return strings.TrimPrefix(name, Prefix), size, err
+}
+
+// FullSpeed is the rate without a limit.
+const FullSpeed = 0
 
 // Paced reads until ctx ends, at a rate in octets a second, or at full speed if that is 0.
 func Paced(ctx context.Context, from io.Reader, rate int64) io.Reader {
