@@ -23,7 +23,7 @@ type takAccount struct {
 	device   state.TAKDevice // as at the log-in; only its drawings change
 	address  string
 	vis      atomic.Pointer[dispatch.Visibility] // as of the last refresh
-	ledAt    atomic.Int64                        // of a partner's device: when this node was last known to follow the site
+	ledAt    atomic.Int64                        // of a guest: when this node was last known to follow the site
 }
 
 var errTAKEnded = fusion.E(fusion.NotAllowed, "tak_device_unknown", "this device is unknown, or has ended")
