@@ -74,9 +74,9 @@ type Desk interface {
 	Subscribe(f func(wire.CallInfo)) (cancel func())
 }
 
-// OrderBacklog knows the orders that only this node's memory has: they sound without a disk or a quorum.
+// OrderBacklog knows the orders that only this node's memory has: they sound even without a disk.
 type OrderBacklog interface {
-	// Recorded waits briefly for a new order to reach the record, and reports whether it did.
+	// Recorded waits for a new order to reach the record or the outbox, and reports whether it did.
 	Recorded(ctx context.Context, id fusion.ID) bool
 	Unrecorded() []state.RollCall
 }

@@ -40,7 +40,7 @@ func (s *rollCallRoutes) giveOrder(r *http.Request, id fusion.ID, q orderRequest
 	if err != nil {
 		return orderReply{}, err
 	}
-	// An order sounds even without a disk or a quorum. It then waits in this node's memory, the backlog.
+	// An order sounds even without a disk that works. It then waits in this node's memory, the backlog.
 	unrecorded := s.backlog != nil && !s.backlog.Recorded(r.Context(), id)
 	return orderReply{RollCall: given, Unrecorded: unrecorded}, nil
 }

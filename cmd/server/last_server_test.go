@@ -133,6 +133,46 @@ func TestAnOrderAndAWarningAtTheLastServerOutliveItsRestart(t *testing.T) {
 	})
 }
 
+func TestWhatIsAnsweredJustAfterTheQuorumIsLostOutlivesAKill(t *testing.T) {
+	t.Parallel()
+	const words = "东桥断了"
+	r := newThreeNodeSite(t)
+	last, others, villager := r.Nodes[2], r.Nodes[:2], r.newParty("villager", 10061)
+	for _, c := range []struct {
+		path, list string
+		body       any
+	}{
+		{"/orders", "/roll-calls",
+			map[string]any{"group": 10001, "text": words, "also": []fusion.Number{villager.unit}}},
+		{"/alerts", "/alerts", wire.AlertRequest{Text: words}},
+		{"/messages", "/messages?to=10061",
+			wire.MessageRequest{To: []fusion.Number{villager.unit}, Text: words, Precedence: fusion.Routine}},
+		{"/warnings", "/notices",
+			notify.WarningDraft{Hazard: "11B03", Colour: warning.Red, Divisions: []string{"331124"}}},
+	} {
+		r.Until(time.Minute, "a whole site", func() bool {
+			st := r.Status(last).Record
+			return st.Leader != "" && st.Held == 0 && r.AppliedSpread() == 0
+		})
+		count := func() int {
+			list, err := peer.List[map[string]any](t.Context(), last.Session.Load(), c.list)
+			noError(t, err)
+			return len(list)
+		}
+		before := count()
+		for _, n := range others {
+			n.Process.Kill()
+		}
+		callAPI[map[string]any](t, last, http.MethodPost, c.path, c.body)
+		last.Process.Kill()
+		r.Restart(last)
+		if after := count(); after != before+1 {
+			t.Errorf("%s has %d entries after the kill, and had %d before the request", c.list, after, before)
+		}
+		r.Start(others...)
+	}
+}
+
 func TestTheLastServerSendsASitesFirstWarningToAFieldTerminal(t *testing.T) {
 	t.Parallel()
 	r := newThreeNodeSite(t)

@@ -9,8 +9,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// recordTimeout is how long the giver of an order waits to learn whether it is recorded.
-const recordTimeout = time.Second
+// recordTimeout limits the wait for a disk that hangs. It is well above the 2 s for which a node waits for a leader
+// before it holds a command in its outbox.
+const recordTimeout = 5 * time.Second
 
 // Backlog holds the orders that a Giver kept when it stopped. The record may lack them, or their latest changes.
 type Backlog struct{ orders []*order }
@@ -29,7 +30,7 @@ func (g *Giver) Resume(b Backlog) {
 	g.backlog = b.orders
 }
 
-// Recorded reports whether the record has an order. It waits a moment for the first attempt to store it.
+// Recorded waits for the first attempt to store an order, and reports whether the record or the outbox has it.
 func (g *Giver) Recorded(ctx context.Context, id fusion.ID) bool {
 	g.mu.Lock()
 	o := g.orders[id]
@@ -60,6 +61,20 @@ func (g *Giver) Unrecorded() (list []state.RollCall) {
 	}
 	slices.SortFunc(list, func(a, b state.RollCall) int { return int(b.Start - a.Start) })
 	return list
+}
+
+// storeBeforeStop makes a last attempt for an order that no disk has yet, since its signal has sounded.
+func (g *Giver) storeBeforeStop(ctx context.Context, o *order) {
+	if o.isRecorded() {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), recordTimeout)
+	defer cancel()
+	if o.snapshot().Message.IsZero() {
+		g.postMessage(ctx, o)
+	}
+	const isNew = true
+	o.noteAttempt(g.deps.Record(ctx, o.snapshot(), isNew))
 }
 
 // noteAttempt notes the outcome of an attempt to store the list.

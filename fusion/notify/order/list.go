@@ -124,6 +124,7 @@ func (g *Giver) storeChanges(ctx context.Context, o *order) {
 	for {
 		select {
 		case <-ctx.Done():
+			g.storeBeforeStop(ctx, o)
 			return
 		case <-confirmDeadline.C:
 			o.update(g.markUnconfirmed)
@@ -158,6 +159,9 @@ func (g *Giver) storeChanges(ctx context.Context, o *order) {
 		}
 		isNew := !o.isRecorded()
 		err := g.deps.Record(ctx, r, isNew)
+		if err != nil && ctx.Err() != nil && isNew {
+			continue // the node's stop has cut this attempt short, so the last one counts
+		}
 		o.noteAttempt(err)
 		if err != nil && fusion.FaultOf(err) == fusion.Conflict {
 			return // it was ended at another node

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/notify/order"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/switchboard"
@@ -61,6 +62,8 @@ type site struct {
 	exercise string
 	joined   []fusion.Number // further members of the group
 	radios   []state.RollEntry
+
+	storeTakes time.Duration
 }
 
 func (s *site) newID() fusion.ID {
@@ -76,7 +79,10 @@ func (s *site) list(id fusion.ID) state.RollCall {
 	return s.lists[id]
 }
 
-func (s *site) record(_ context.Context, r state.RollCall, first bool) error {
+func (s *site) record(ctx context.Context, r state.RollCall, first bool) error {
+	if s.storeTakes > 0 && !jobs.Pause(ctx, s.storeTakes) {
+		return ctx.Err()
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !first {
