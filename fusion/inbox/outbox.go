@@ -115,8 +115,9 @@ func (o *Outbox) due(s *survey, to string) ([]Item, error) {
 }
 
 // isPast reports whether a pressing message is from before an outbox began. Another node or an earlier release has
-// probably sent it, and an order of such a release may have been stopped as a mistake. A message that names the
-// person is past only if it is a mere flash message, and old: twice is better than not at all.
+// probably sent it, and an order of such a release may have been stopped as a mistake. Twice is better than not at
+// all, so a message is never past while an ordinary one of its age would be sent. One that names the person is past
+// only if it is a mere flash message, and old.
 func (s *survey) isPast(it Item, began state.Millis) bool {
 	const takeover = state.Millis(30 * 60e3)
 	if !it.Pressing() || it.hereSince() >= began-takeover {
@@ -125,6 +126,9 @@ func (s *survey) isPast(it Item, began state.Millis) bool {
 	r, listed, err := s.v.RollCall(it.Order)
 	if listed {
 		return r.End != 0 && !r.UntilCalledOff
+	}
+	if it.Kind == Message && s.v.Age(it.hereSince(), s.now) < Lifetime {
+		return false
 	}
 	isOldFlash := it.Kind == Message && it.Message != nil && !it.Confirm && it.Message.CallsOff.IsZero() && s.isOld(it)
 	return s.ok(err) && (it.Message == nil || isOldFlash || !slices.ContainsFunc(it.Message.To, s.vis.IsOwn))

@@ -203,19 +203,26 @@ func TestAnOrderPassesAMessageToSignAndIsWithdrawnAtItsCallOff(t *testing.T) {
 	}
 }
 
-func TestAnOutboxThatBeganLaterSendsOnlyTheOrdersInForceAndWhatNamesThePerson(t *testing.T) {
-	s := newSite(t)
-	h := s.newHandset()
-	s.order(team, person, "上山")
-	s.post(team, "决口", fusion.Flash, false)
-	s.post(person, "签收", fusion.Routine, true)
-	s.post(person, "快回", fusion.Flash, false)
-	s.ahead = 2 * time.Hour
-	if err := h.memory.Save(map[string]int64{"began": time.Now().Add(s.ahead).Unix()}); err != nil {
-		t.Fatal(err)
-	}
-	if got := h.receive(); !slices.Equal(got, []string{"上山", "签收", "快回"}) {
-		t.Errorf("sent: %q", got)
+func TestAnOutboxThatBeganLaterSendsAGroupsFlashMessageAsLongAsAnOrdinaryOne(t *testing.T) {
+	for after, want := range map[time.Duration][]string{
+		23 * time.Hour: {"上山", "决口", "签收", "快回", "带药"},
+		25 * time.Hour: {"上山", "签收", "快回"},
+	} {
+		s := newSite(t)
+		h := s.newHandset()
+		s.order(team, person, "上山")
+		s.post(team, "决口", fusion.Flash, false)
+		s.post(team, "带药", fusion.Routine, false)
+		s.post(person, "签收", fusion.Routine, true)
+		s.post(person, "快回", fusion.Flash, false)
+		s.ahead = after
+		if err := h.memory.Save(map[string]int64{"began": time.Now().Add(s.ahead).Unix()}); err != nil {
+			t.Fatal(err)
+		}
+		slices.Sort(want)
+		if got := slices.Sorted(slices.Values(h.receive())); !slices.Equal(got, want) {
+			t.Errorf("sent after %v: %q", after, got)
+		}
 	}
 }
 
