@@ -3,6 +3,7 @@ package apply
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -28,10 +29,10 @@ func (c *Change) markAlert(a *state.Alert) {
 	a.Exercise = a.OwnMark()
 	a.Text = c.WithLateNote(a.Text, a.Exercise, c.pressedAt(*a))
 	if cameMarked || (goesOn && takesPart && a.Exercise == "") {
-		a.Text = WithMayBeRealNote(a.Text)
+		a.Text = c.WithMayBeRealNote(a.Text)
 	}
 	if goesOn && a.Exercise == "" && c.hasMarkedDrawings(a.Unit) {
-		a.Text = state.AddLine(a.Text, markedDrawingsNote)
+		a.Text = c.withDrawingsNote(a.Text)
 	}
 }
 
@@ -91,7 +92,7 @@ func (c *Change) replaceByRealAlert(old state.Alert, id fusion.ID) {
 	actual.Exercise, actual.Pressed = "", cmp.Or(old.Pressed, old.Raised)
 	actual.Text = withoutMayBeRealNote(old.Text)
 	if c.hasMarkedDrawings(old.Unit) {
-		actual.Text = state.AddLine(actual.Text, markedDrawingsNote)
+		actual.Text = c.withDrawingsNote(actual.Text)
 	}
 	c.replaceAlert(old, actual, id)
 	old, _ = kv.Get[state.Alert](c, table.Alert.OfID(old.ID))
@@ -142,12 +143,32 @@ func (c *Change) mayBeReal(m state.Message) bool {
 	return untold || waited || (m.Outside == nil && (m.InDistress() || (m.DutyRoom && m.Sign)))
 }
 
-// WithMayBeRealNote appends the note that asks dispatchers whether a text is real, if it fits.
-func WithMayBeRealNote(text string) string {
-	if len(text)+len(state.MayBeRealNote) > state.MaxText {
+// WithMayBeRealNote appends the note that asks dispatchers whether an alert or a report is real.
+func (c *Change) WithMayBeRealNote(text string) string {
+	return c.withNote(text, state.MayBeRealNote, octetsOf)
+}
+
+func octetsOf(text string) int { return len(text) }
+
+// withNote appends a note to a text whose size is limited to MaxText. If it doesn't fit, some words give way. The
+// text's end stays, since it may have earlier notes.
+func (c *Change) withNote(text, note string, size func(string) int) string {
+	const gap, keptAtEnd = "……", 200 // characters
+	switch {
+	case len(text)+len(note) <= state.MaxText:
+		return text + note
+	case !state.IsUpgraded(c), size(text) > state.MaxText: // a text that is too long by itself is refused
 		return text
+	case size(text+note) <= state.MaxText:
+		return text + note
 	}
-	return text + state.MayBeRealNote
+	characters := []rune(text)
+	cut := len(characters) - keptAtEnd
+	end := gap + string(characters[cut:]) + note
+	for size(string(characters[:cut])+end) > state.MaxText {
+		cut--
+	}
+	return string(characters[:cut]) + end
 }
 
 // markOfOrder returns the mark of a new roll-call or order.
@@ -268,10 +289,14 @@ func (c *Change) BeforeExercise(at state.Millis) bool {
 // WithLateNote adds lateNote to a text that needs it. The text gets no mark: its writer may be in real danger,
 // and nobody looks at an exercise that has ended.
 func (c *Change) WithLateNote(text, mark string, written state.Millis) string {
-	if mark != "" || written == 0 || len(text)+len(lateNote) > state.MaxText || !c.inEndedExercise(written) {
+	if !c.needsLateNote(mark, written) {
 		return text
 	}
-	return text + lateNote
+	return c.withNote(text, lateNote, octetsOf)
+}
+
+func (c *Change) needsLateNote(mark string, written state.Millis) bool {
+	return mark == "" && written != 0 && c.inEndedExercise(written)
 }
 
 func (c *Change) inEndedExercise(at state.Millis) (within bool) {
@@ -286,6 +311,13 @@ func (c *Change) inEndedExercise(at state.Millis) (within bool) {
 // markedDrawingsNote is added to a real alert whose sender has marked drawings. It says that those will be deleted with
 // the exercise, and asks whether they are real.
 const markedDrawingsNote = "（此人此前的标绘或后送请求标为演练，随演练结束删除，请核实是否真实）"
+
+func (c *Change) withDrawingsNote(text string) string {
+	if noted := state.AddLine(text, markedDrawingsNote); strings.HasPrefix(noted, text) || !state.IsUpgraded(c) {
+		return noted
+	}
+	return c.withNote(text, "\n"+markedDrawingsNote, octetsOf) // AddLine would drop the caller's words
+}
 
 func (c *Change) hasMarkedDrawings(unit fusion.Number) bool {
 	isMarked := func(id fusion.ID) bool {

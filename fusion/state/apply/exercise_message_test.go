@@ -1,7 +1,9 @@
 package apply_test
 
 import (
+	"strings"
 	"testing"
+	"unicode/utf8"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -54,6 +56,31 @@ func TestWhatATerminalSendsBeforeItHearsOfTheExerciseMayBeReal(t *testing.T) {
 	if a := must[state.Alert](t)(home.view().Alert(press)); a.Text != note {
 		t.Errorf("the alert: %q", a.Text)
 	}
+}
+
+func TestALongCallForHelpInAnExerciseKeepsItsNote(t *testing.T) {
+	words := func(characters int) string { return "救命" + strings.Repeat("水", characters-4) + "东桥" }
+	check := func(what, text string, size int) {
+		if !strings.HasPrefix(text, "救命") || !strings.HasSuffix(text, "东桥"+state.MayBeRealNote) || size > state.MaxText {
+			t.Errorf("%s of size %d ends with %q", what, size, text[len(text)-90:])
+		}
+	}
+	home, terminal := withTerminal(t)
+	home.do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
+	terminal.now = home.now + 10_000
+	write := func(text string) fusion.ID {
+		return terminal.do(command.MessagePost, state.Message{From: fieldUnit, To: []fusion.Number{10100}, Text: text})
+	}
+	long, longest := write(words(3000)), write(words(state.MaxText))
+	press := terminal.do(command.AlertRaise, state.Alert{Unit: fieldUnit, Text: words(state.MaxText / 3)})
+	home.now += 60_000
+	exchange(home, terminal)
+	if m := must[state.Message](t)(home.view().Message(long)); m.Text != words(3000)+state.MayBeRealNote {
+		t.Error("a message that has room for the note lacks it, or is cut")
+	}
+	m, a := must[state.Message](t)(home.view().Message(longest)), must[state.Alert](t)(home.view().Alert(press))
+	check("the message", m.Text, utf8.RuneCountInString(m.Text))
+	check("the alert", a.Text, len(a.Text))
 }
 
 func TestARedKeyIsRealAndItsAlertSaysIfTheRadioTakesPartInAnExercise(t *testing.T) {

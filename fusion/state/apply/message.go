@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
@@ -209,9 +210,11 @@ func (c *Change) markAndNumber(m *state.Message) {
 		m.Exercise = cmp.Or(m.Exercise, exercise)
 	}
 	if !isCodedReport(m.Text) { // a coded report gets its note in takeCoded
-		m.Text = c.WithLateNote(m.Text, m.Exercise, c.WrittenAt(*m))
+		if c.needsLateNote(m.Exercise, c.WrittenAt(*m)) {
+			m.Text = c.withNote(m.Text, lateNote, utf8.RuneCountInString)
+		}
 		if m.Exercise != "" && c.mayBeReal(*m) {
-			m.Text = WithMayBeRealNote(m.Text)
+			m.Text = c.withNote(m.Text, state.MayBeRealNote, utf8.RuneCountInString)
 		}
 	}
 	if m.Exercise == "" && state.DeniesExercise(m.Text) && c.isFromField(*m) {

@@ -148,7 +148,7 @@ func (c *Change) markAsPlay(a *state.Alert, takesPart bool) {
 	// The sender may not know of the exercise: radios and cameras show no mark, and over a thin link a
 	// terminal shows it late.
 	if a.Exercise != "" && a.IsFrom(state.TerminalDevice, state.RadioPrefix, state.CameraAlarm, state.AnswerDevice) {
-		a.Text = WithMayBeRealNote(a.Text)
+		a.Text = c.WithMayBeRealNote(a.Text)
 	}
 }
 

@@ -50,7 +50,7 @@ func takeFieldReport(c *apply.Change, x state.FieldReport) error {
 	}
 	r.Form.Text = c.WithLateNote(r.Form.Text, r.Exercise, x.Written)
 	if r.Exercise != "" && c.SaidNoExercise(x.Unit) { // the unit has written earlier that this is no exercise
-		r.Form.Text = apply.WithMayBeRealNote(r.Form.Text)
+		r.Form.Text = c.WithMayBeRealNote(r.Form.Text)
 	}
 	if r.Stage == state.FollowUpReport {
 		r.Number = 1
