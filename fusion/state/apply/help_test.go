@@ -24,7 +24,8 @@ type site struct {
 	now          int64  // ms since 1970
 	commandCount uint64 // makes the request IDs
 	events       []state.Event
-	jumps        clock.Jumps // of now
+	jumps        clock.Jumps       // of now
+	log          []command.Command // up to one more than a golden log takes
 }
 
 // A fileHash is "sha256:" and 64 hexadecimal digits. Tests cut telephones' password digests from it.
@@ -41,6 +42,9 @@ func newSiteAt(t testing.TB, version uint32) *site {
 	s.commandCount = 1 << 31 // tests count their request IDs from 0
 	s.raiseTo(version)
 	s.commandCount = 0
+	if *goldenName != "" && version == state.ClusterVersion {
+		s.keepLog()
+	}
 	return s
 }
 
@@ -70,6 +74,9 @@ func (s *site) apply(cmd command.Command) state.Result {
 		s.t.Fatal(err)
 	}
 	s.events = append(s.events, events...)
+	if len(s.log) <= maxGoldenCommands {
+		s.log = append(s.log, cmd)
+	}
 	return res
 }
 
