@@ -37,6 +37,11 @@ func TestADispatchersPhoneHasOnlyARadiosRights(t *testing.T) {
 	if got := must[[]state.RollCall](t)(phone.RollCalls(t.Context())); len(got) != 1 || len(got[0].Called) != 2 {
 		t.Errorf("a leader's phone sees the orders %+v", got)
 	}
+
+	// A key without rights gets only its user's own entry.
+	site := strictSite{House: h, t: t}
+	site.want(site.newKey(`{"name":"x","user":"dora"}`).Secret, "GET /roll-calls", "2",
+		`"called":[{"unit":`+called[1].Unit.String()+`,"state":"waiting"}]`)
 }
 
 func TestALeadersPhoneGetsOnlyItsOwnEntryOfALongOrder(t *testing.T) {

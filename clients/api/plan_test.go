@@ -298,3 +298,25 @@ func TestStepsHaveOnlyTheRightsOfTheKeyThatStartedThem(t *testing.T) {
 	repeat(s.newKey(`{"name":"预警二","user":"dora","rights":["plans","warn"]}`).Secret, 3)
 	r.runAndExpect(run, "failed:right_missing failed:right_missing failed:key_ended done")
 }
+
+func TestAKeyStartsNoStepBeyondItsRightsWhileAnUpgradeIsUnconfirmed(t *testing.T) {
+	s := strictSite{House: apitest.New(t, apitest.Options{ClusterVersion: state.PreviousVersion}), t: t}
+	dora := login(t, s.House, "dora")
+	p := must[state.Plan](t)(dora.ImportPlan(t.Context(), sdk.NewID(), []byte(`name: 防台风
+steps:
+- {level: IV, do: message, title: 通知, text: 到岗, to: [alice]}
+- {level: III, do: warning, title: 避险, hazard: 台风, colour: 红色, text: 不要外出, divisions: [331124], lasts: 6h}`)))
+	keyWith := func(rights string) string {
+		return s.newKey(`{"name":"预案","user":"dora","rights":["plans"` + rights + `]}`).Secret
+	}
+	plansOnly, writes, warns := keyWith(""), keyWith(`,"talk_anywhere"`), keyWith(`,"warn"`)
+	start := fmt.Sprintf(`POST /plan-runs {"plan":%q,"level":4}`, p.ID)
+	s.want(plansOnly, start, "403", "right_missing", "talk_anywhere")
+	s.want(writes, start, "2")
+	run := "POST /plan-runs/" + must[[]state.PlanRun](t)(state.Look(s.Record, (*state.View).OpenRuns))[0].ID.String()
+	s.want(writes, run+`/level {"level":3}`, "403", "right_missing", "warn")
+	s.want(warns, run+`/level {"level":3}`, "2")
+	s.want(plansOnly, run+"/steps/2/skip {}", "2")
+	s.want(writes, run+"/steps/2/repeat", "403", "right_missing")
+	s.want(warns, run+"/steps/2/repeat", "2")
+}

@@ -14,6 +14,7 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/state"
 )
 
 func (s strictSite) newKey(request string) (k wire.ProgramKeyReply) {
@@ -79,4 +80,25 @@ func TestRevokingAKeyEndsItsConnectionAtAnotherNode(t *testing.T) {
 	s.want(s.token("dave"), "DELETE /keys/"+k.Key.ID.String(), "2")
 	c.until(func(f rawFrame) bool { return f.T == "bye" })
 	s.want(k.Secret, "GET /me", "401", `"reason":"login"`, "revoked")
+}
+
+func TestAKeyImportsNoUserThoughItsOwnUserMay(t *testing.T) {
+	s := newStrictSite(t, identity.Rules{})
+	key := s.newKey(`{"name":"名册","user":"dave","rights":["admin_objects"]}`).Secret
+	importList := func(list string) (reply string) {
+		r := must[*http.Request](t)(
+			http.NewRequestWithContext(t.Context(), "POST", s.URL+"/api/v1/import", strings.NewReader(list)))
+		r.Header.Set("Authorization", "Bearer "+key)
+		r.Header.Set("Content-Type", "text/csv")
+		_, reply = doRequest(t, s.House, r)
+		return reply
+	}
+	reply := importList("号码,姓名,登录名\n3000,孟川,mc\n")
+	if _, err := userOf(s.House, "mc"); err == nil || !strings.Contains(reply, "admin_users") {
+		t.Errorf("the key has made a user: %t; %s", err == nil, reply)
+	}
+	reply = importList("号码,姓名\n3000,孟川\n")
+	if _, made := state.Find(s.Record, (*state.View).Unit, 13000); !made {
+		t.Errorf("the key can't import a person: %s", reply)
+	}
 }

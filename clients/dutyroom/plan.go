@@ -97,8 +97,14 @@ func (r *Runs) changeRun(
 func (r *Runs) commitLevel(
 	ctx context.Context, by *dispatch.Actor, id, run fusion.ID, t command.Type, x state.RunChange,
 ) (wire.RunInfo, error) {
-	x.Key = r.keyOf(by)
 	request := state.Signoff{Object: run, Level: &x, Starts: t == command.PlanStart}
+	key, err := plans.KeyOf(r.Record, by, func(v *state.View) ([]state.Step, error) {
+		return plans.StepsOfLevel(v, request)
+	})
+	if err != nil {
+		return wire.RunInfo{}, err
+	}
+	x.Key = key
 	if err := r.Signoffs.Hold(ctx, by, id, request); err != nil {
 		return wire.RunInfo{}, err
 	}
@@ -123,18 +129,20 @@ func (r *Runs) AddStep(ctx context.Context, by *dispatch.Actor, request, run fus
 	if err := plan.CheckStep(step); err != nil {
 		return err
 	}
-	return r.Commit.Propose(ctx, by, request, command.StepAdd, state.StepChange{Run: run, Step: &step, Key: r.keyOf(by)})
+	key, err := plans.KeyOf(r.Record, by, func(*state.View) ([]state.Step, error) { return []state.Step{step}, nil })
+	if err != nil {
+		return err
+	}
+	return r.Commit.Propose(ctx, by, request, command.StepAdd, state.StepChange{Run: run, Step: &step, Key: key})
 }
 
 // RepeatStep adds a run's step once more, with the rights of the actor who repeats it.
 func (r *Runs) RepeatStep(ctx context.Context, by *dispatch.Actor, request, run fusion.ID, n int) error {
-	return r.Commit.Propose(ctx, by, request, command.StepAdd, state.StepChange{Run: run, N: n, Key: r.keyOf(by)})
-}
-
-// keyOf returns the API key that limits an actor's steps, or zero.
-func (r *Runs) keyOf(by *dispatch.Actor) (key fusion.ID) {
-	if upgraded, err := state.Look(r.Record, (*state.View).Upgraded); upgraded || err != nil {
-		key = by.Key
+	key, err := plans.KeyOf(r.Record, by, func(v *state.View) ([]state.Step, error) {
+		return plans.StepsRepeated(v, run, n)
+	})
+	if err != nil {
+		return err
 	}
-	return key
+	return r.Commit.Propose(ctx, by, request, command.StepAdd, state.StepChange{Run: run, N: n, Key: key})
 }

@@ -32,7 +32,7 @@ type administrator struct {
 	caller  *dispatch.Actor
 }
 
-// administratorNow gives the caller with its user's present rights.
+// administratorNow gives the caller with its user's present rights. An API key gains none by that.
 func (s *Service) administratorNow(v *state.View, c *dispatch.Actor) (administrator, error) {
 	current := *c
 	var err error
@@ -40,7 +40,9 @@ func (s *Service) administratorNow(v *state.View, c *dispatch.Actor) (administra
 	if err != nil && fusion.FaultOf(err) != fusion.NotFound {
 		return administrator{}, err
 	}
-	current.Rights = identity.RightsOf(current.User.Roles)
+	if current.Rights = identity.RightsOf(current.User.Roles); c.ByKey {
+		current.Rights = current.Rights.Only(c.Rights.Names())
+	}
 	if err != nil || current.User.Disabled || current.Unit.Revoked {
 		current.Rights = nil
 	}

@@ -208,7 +208,8 @@ func (vis *Visibility) OwnOrder(r state.RollCall) (state.RollCall, bool) {
 		return state.RollCall{}, false
 	}
 	// Ask the user's roles, since a phone's session has no rights of its own.
-	if !identity.RightsOf(vis.User.Roles).Has(identity.AdmitCall) || len(r.Called) > maxListOnPhone {
+	seesList := vis.May(identity.AdmitCall) || (!vis.ByKey && identity.RightsOf(vis.User.Roles).Has(identity.AdmitCall))
+	if !seesList || len(r.Called) > maxListOnPhone {
 		r.Called = []state.RollEntry{r.Called[i]}
 	}
 	return r, true

@@ -59,10 +59,12 @@ type Record struct {
 }
 
 // NewRecord makes an empty record.
-func NewRecord() *Record {
+func NewRecord() *Record { return newRecordAt(state.ClusterVersion) }
+
+func newRecordAt(version uint32) *Record {
 	r := &Record{mem: kv.NewMemory(), machine: rulebook.Current, changed: make(chan struct{})}
-	newest := state.VersionChange{Version: state.ClusterVersion}
-	raise, _ := command.New(command.VersionRaise, fusion.ID{}.Derive("version"), 1, 1, "system", newest)
+	x := state.VersionChange{Version: version}
+	raise, _ := command.New(command.VersionRaise, fusion.ID{}.Derive("version"), 1, 1, "system", x)
 	_, _, _ = r.machine.Apply(r.mem, raise, 0) // memory doesn't fail
 	return r
 }
@@ -227,6 +229,8 @@ type Options struct {
 
 	Thin ThinLinks
 
+	ClusterVersion uint32 // 0: the newest
+
 	WatchLocations func() // may be nil
 
 	RunsLate time.Duration // how long requests are served before the API's Run begins, as on a busy machine
@@ -280,7 +284,8 @@ func New(t testing.TB, opt Options) *House {
 	if opt.Media == nil {
 		opt.Media = NoMedia
 	}
-	h := &House{T: t, Record: NewRecord(), clockMillis: time.Now().UnixMilli(), site: &site{}}
+	record := newRecordAt(cmp.Or(opt.ClusterVersion, state.ClusterVersion))
+	h := &House{T: t, Record: record, clockMillis: time.Now().UnixMilli(), site: &site{}}
 	log := slog.New(slog.NewTextHandler(io.Discard, nil))
 	var err error
 	if h.Files, err = files.Open(files.Config{Dir: t.TempDir(), Now: opt.Now, Rand: rand.Reader}); err != nil {
