@@ -143,7 +143,8 @@ func (s *server) answerCheckup(ctx context.Context, words []string) (string, err
 }
 
 func (s *server) operatorStatus() controlapi.Status {
-	st := controlapi.Status{Node: s.health.problems.SiteStatus(), Record: s.node.Status(),
+	starting := s.health.problems.Starting() // first, so that it covers a list that comes meanwhile
+	st := controlapi.Status{Starting: starting, Node: s.health.problems.SiteStatus(), Record: s.node.Status(),
 		Journal: s.storage.recorder.Stats(), Voice: s.speech.voice.Stats(),
 		Files: s.storage.fileSync.Stats(), Certificates: s.console.trust.status(), Problems: s.health.problems.List(),
 		Nodes: s.nodes.overview.All()}

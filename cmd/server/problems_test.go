@@ -3,6 +3,7 @@ package server
 import (
 	"archive/zip"
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -112,5 +113,41 @@ func checkMonitoring(t *testing.T, n *siteNode) {
 		if out, err := cmd.CombinedOutput(); err != nil {
 			t.Errorf("promtool %s: %v\n%s", args, err, out)
 		}
+	}
+}
+
+func TestANodeThatStartsSaysSoAndThenOnlyWhatIsTrue(t *testing.T) {
+	t.Parallel()
+	r := newThreeNodeSite(t)
+	n := r.Nodes[2]
+	restart := func() (texts string) {
+		n.Kill()
+		noError(t, n.Launch(context.WithoutCancel(t.Context())))
+		t.Cleanup(n.Process.Kill)
+		r.Until(time.Minute, "the first list", func() bool {
+			hasList := r.Status(n).Problems != nil
+			for _, command := range [][]string{{"doctor"}, {"status", "-json=false"}} {
+				var out bytes.Buffer
+				command = append(command, "-lang", "en", "-config", n.Config)
+				err := new(Program).run(t.Context(), command, &out, io.Discard)
+				texts += fmt.Sprintln(&out, err)
+			}
+			return hasList
+		})
+		return texts
+	}
+	const noQuorum, noAnswer = "quorum", "doesn't answer"
+	r.Nodes[0].Kill()
+	r.Nodes[1].Kill()
+	texts := restart()
+	if starting := strings.Index(texts, "still starting"); starting < 0 || strings.Index(texts, noAnswer) < starting {
+		t.Errorf("without the other nodes:\n%s", texts)
+	}
+	r.Start(r.Nodes[:2]...)
+	r.Until(time.Minute, "the others to have a quorum", func() bool {
+		return r.Leader() != nil && !r.DoctorNames(r.Nodes[0], "no_quorum") && !r.DoctorNames(r.Nodes[1], "no_quorum")
+	})
+	if texts := restart(); strings.Contains(texts, noQuorum) || strings.Contains(texts, noAnswer) {
+		t.Errorf("with the other nodes:\n%s", texts)
 	}
 }

@@ -55,10 +55,12 @@ func (s *statusStyle) listProblems(ctx context.Context, c config.Config, configV
 		if call.Options() == "" {
 			note = lookedOnlyIn.With(c.Data)
 		}
+	case st.Starting:
+		return errors.New(stillStarting.In(s.language))
 	case st.Problems == nil && st.Record.Fault != "":
 		st.Problems = []problem.Problem{doctor.ServerDown(c.Node, errors.New(st.Record.Fault))}
 	case st.Problems == nil:
-		return errors.New("the server has no list of problems: it is starting, or runs release 0.2 or earlier")
+		return errors.New("the server has no list of problems: it hangs, or runs release 0.2 or earlier")
 	}
 	text := doctor.Text(st.Problems, s.language, time.Now()) + note.In(s.language)
 	if err := s.print(call.Out, st.Problems, text); err != nil || len(st.Problems) == 0 {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -53,11 +54,16 @@ func statusCommand() cmdline.Command {
 	}
 }
 
+var stillStarting = problem.Say("本节点正在启动，请过几秒再查。", "This node is still starting. Ask again in a few seconds.")
+
 // status prints the running server's status, and fails if the server reports a fault.
 func (s *statusStyle) status(ctx context.Context, c config.Config, out io.Writer) error {
 	var st controlapi.Status
 	if err := controlapi.At(c.Data).Ask(ctx, "status", &st); err != nil {
 		return err
+	}
+	if st.Starting {
+		return s.printStarting(out, st)
 	}
 	s.json = s.json || st.Problems == nil // an older server tells too little for the text
 	if err := s.print(out, st, statusText(st, datadir.New(c, nil).RehearsedSite(), s.language)); err != nil {
@@ -67,6 +73,15 @@ func (s *statusStyle) status(ctx context.Context, c config.Config, out io.Writer
 		return fmt.Errorf("the server is not well: %s", st.Record.Fault)
 	}
 	return nil
+}
+
+// printStarting fails while the node can't serve yet, since scripts wait for status to succeed.
+func (s *statusStyle) printStarting(out io.Writer, st controlapi.Status) error {
+	words := stillStarting.In(s.language)
+	if st.Record.Fault == "" {
+		return s.print(out, st, words+"\n")
+	}
+	return cmp.Or(s.print(out, st, ""), errors.New(words))
 }
 
 func statusText(st controlapi.Status, site config.Site, language string) (text string) {

@@ -36,6 +36,7 @@ type Status struct {
 	Certificates CertificateStatus `json:"certificates,omitzero"`
 	Problems     []problem.Problem `json:"problems,omitzero"` // nil: the server has no list
 	Nodes        []wire.NodeState  `json:"nodes,omitempty"`
+	Starting     bool              `json:"starting,omitempty"` // it can't tell yet what is wrong
 }
 
 // LinkStatus describes how floor control and speech reach the other nodes.

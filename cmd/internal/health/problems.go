@@ -23,10 +23,19 @@ import (
 // faultsEvery is how often the faults are listed. That locks the relay, so it isn't done for each status.
 const faultsEvery = 2 * time.Second
 
+// A node that starts has no leader, and no contact with other nodes, sites and devices. It makes no list until it has
+// them, or has waited for startGrace.
+const (
+	startGrace = 5 * time.Second
+	startPoll  = 200 * time.Millisecond
+	hungAfter  = 30 * time.Second // a node that has no list by then isn't just starting
+)
+
 // Problems is the site's list of problems at this node.
 type Problems struct {
 	ProblemsDeps
 	keeper *board.List
+	opened time.Time
 	latest atomic.Pointer[[]problem.Problem]
 	faults atomic.Pointer[[]wire.SituationItem]
 }
@@ -48,8 +57,11 @@ type ProblemsDeps struct {
 // NewProblems creates the list, and shares it with the other nodes.
 func NewProblems(d ProblemsDeps, topics gossip.Open) *Problems {
 	dates := sealed.JSON[map[string]int64]{Vault: d.Data.Vault, Name: d.Data.KeyFile("problems.json")}
-	return &Problems{ProblemsDeps: d, keeper: board.NewList(topics, dates)}
+	return &Problems{ProblemsDeps: d, keeper: board.NewList(topics, dates), opened: time.Now()}
 }
+
+// Starting reports whether the first list is still to be expected.
+func (p *Problems) Starting() bool { return p.List() == nil && time.Since(p.opened) < hungAfter }
 
 // List returns nil until the first list is made.
 func (p *Problems) List() []problem.Problem {
@@ -63,26 +75,37 @@ func (p *Problems) List() []problem.Problem {
 // the list of problems.
 func (p *Problems) Run(ctx context.Context) error {
 	var live situation.Live
-	for range jobs.NowAndEvery(ctx, faultsEvery) {
-		if sites, err := p.Sites.All(); err != nil {
-			p.Log.WarnContext(ctx, "the state of other sites can't be read; the last one is shown", "error", err)
-		} else {
-			live.Sites = sites
+	began := time.Now()
+	for range jobs.NowAndEvery(ctx, startPoll) {
+		_, common := p.survey(ctx, &live)
+		if doctor.Summary(common).Urgent == 0 || time.Since(began) >= startGrace {
+			break
 		}
-		nodes := p.Nodes.All()
-		live.Nodes, live.Gateways = slices.DeleteFunc(slices.Clone(nodes), isOwnFullDisk), p.Gateways.All()
-		faults := situation.Faults(live)
-		phones, _ := state.Look(p.Record, func(v *state.View) ([]wire.SituationItem, error) {
-			return situation.LostDutyPhones(v, p.Presence.Of), nil
-		})
-		faults = append(faults, phones...)
+	}
+	for range jobs.NowAndEvery(ctx, faultsEvery) {
+		faults, common := p.survey(ctx, &live)
 		p.faults.Store(&faults)
-		kinds := p.Config.Program.AllKinds().Names()
-		common := slices.Concat(doctor.Nodes(nodes, p.Status()), doctor.Sites(live.Sites, kinds, time.Now()),
-			doctor.Gateways(live.Gateways, kinds), doctor.Telephones(p.Telephones.All(), phones, time.Now()))
-		p.update(doctor.AfterRestore(p.restoredAt(), common))
+		p.update(common)
 	}
 	return nil
+}
+
+// survey brings live up to date, and returns its faults and the problems that every node sees.
+func (p *Problems) survey(ctx context.Context, live *situation.Live) ([]wire.SituationItem, []problem.Problem) {
+	if sites, err := p.Sites.All(); err != nil {
+		p.Log.WarnContext(ctx, "the state of other sites can't be read; the last one is shown", "error", err)
+	} else {
+		live.Sites = sites
+	}
+	nodes := p.Nodes.All()
+	live.Nodes, live.Gateways = slices.DeleteFunc(slices.Clone(nodes), isOwnFullDisk), p.Gateways.All()
+	phones, _ := state.Look(p.Record, func(v *state.View) ([]wire.SituationItem, error) {
+		return situation.LostDutyPhones(v, p.Presence.Of), nil
+	})
+	kinds := p.Config.Program.AllKinds().Names()
+	common := slices.Concat(doctor.Nodes(nodes, p.Status()), doctor.Sites(live.Sites, kinds, time.Now()),
+		doctor.Gateways(live.Gateways, kinds), doctor.Telephones(p.Telephones.All(), phones, time.Now()))
+	return append(situation.Faults(*live), phones...), doctor.AfterRestore(p.restoredAt(), common)
 }
 
 // restoredAt returns 0 unless this incarnation of the site began with a restore.
