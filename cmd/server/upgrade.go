@@ -88,8 +88,9 @@ func (s *upgrade) change(change func(*upgradeProgress)) {
 }
 
 var upgradeWaits = problem.Kind{Name: "upgrade_waits",
-	What: problem.Say("从 {0} 的升级尚未确认", "The upgrade from release {0} isn't confirmed"),
-	Why:  problem.Say("确认之前可以撤销，但新功能不能使用。", "It can still be undone, but new functions are refused."),
+	What: problem.Say("升级尚未确认", "The upgrade isn't confirmed"),
+	Why: problem.Say("确认之前仍可改用 {0}，但新功能不能使用。",
+		"The site can still go to release {0}, but new functions are refused."),
 	Do: problem.Say("试用正常后运行 guantong upgrade confirm；进度和撤销办法见 guantong upgrade status。",
 		"If all works, run guantong upgrade confirm. guantong upgrade status shows the progress and the way back.")}
 

@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -31,8 +32,18 @@ func (s *upgrade) answerUpgrade(ctx context.Context, words []string) (string, er
 		if err := s.confirm(ctx, verb == "force"); err != nil {
 			return "", err
 		}
+		return s.answerConfirmed(s.data.SiteVersion(), words[1])
 	}
 	return language.Lines(s.describeUpgrade(s.data.SiteVersion()), words[1]), nil
+}
+
+// answerConfirmed fails unless the upgrade is finished, since scripts go by the exit status.
+func (s *upgrade) answerConfirmed(version uint32, in string) (string, error) {
+	text := language.Lines(s.describeUpgrade(version), in)
+	if version < state.PreviousVersion || version > state.ClusterVersion {
+		return "", errors.New(text)
+	}
+	return text, nil
 }
 
 // confirm carries out an operator's confirmation, which also overrides an undo at this node.
@@ -60,7 +71,7 @@ func (s *upgrade) confirm(ctx context.Context, withoutBackup bool) error {
 	}
 	auditing, stop := context.WithTimeout(context.WithoutCancel(ctx), controlapi.Timeout) // the operator may have gone
 	defer stop()
-	s.auditOperator(auditing, "site.upgrade_confirm", repair.ReleaseAt(from).Number+" → "+s.cfg.Program.Version, "ok")
+	s.auditOperator(auditing, "site.upgrade_confirm", s.cfg.Program.Version, "ok")
 	return nil
 }
 
@@ -133,10 +144,14 @@ func (s *upgrade) describeUpgrade(from uint32) []problem.Phrase {
 		return []problem.Phrase{problem.Say("升级已完成，没有待确认的升级：版本 {0}，集群版本 {1}。",
 			"Finished. No upgrade is waiting: release {0}, cluster version {1}.").With(s.cfg.Program.Version, from)}
 	}
-	lines := []problem.Phrase{problem.Say("从 {0} 到 {1} 的升级仍可撤销：guantong upgrade undo\n"+
-		"确认后启用新功能：guantong upgrade confirm",
-		"The upgrade from {0} to {1} can be undone: guantong upgrade undo\n"+
-			"New functions start when it is finished: guantong upgrade confirm").With(repair.ReleaseAt(from).Number, s.cfg.Program.Version)}
+	// The data doesn't say which release has written it, since older data is converted at the first start.
+	lines := []problem.Phrase{problem.Say("到 {1} 的升级尚未确认。确认后启用新功能：guantong upgrade confirm\n"+
+		"数据现为 {0} 的格式，仍可改用 {0}：guantong upgrade undo\n"+
+		"要退回更早的版本，须恢复用那个版本做的备份。",
+		"The upgrade to {1} isn't confirmed. New functions start when it is: guantong upgrade confirm\n"+
+			"The data has the format of release {0}, so the site can still go to that one: guantong upgrade undo\n"+
+			"An earlier release needs a backup that it has made.").
+		With(repair.ReleaseAt(from).Number, s.cfg.Program.Version)}
 	return slices.Concat(lines, s.describeNodeUpgrades(), repair.ChangesSince(from))
 }
 

@@ -109,8 +109,9 @@ func TestTheOperatorIsToldToStopASiteThatAnEarlierReleaseLeads(t *testing.T) {
 	if len(list) != 1 || list[0].Kind != "leader_too_old" || !list[0].Urgent {
 		t.Errorf("problems: %+v", list)
 	}
-	if out := language.Lines(new(upgrade).describeUpgrade(earlier), "en"); !strings.Contains(out, "stop all servers") {
-		t.Error(out)
+	_, err := new(upgrade).answerConfirmed(earlier, "en")
+	if err == nil || !strings.Contains(err.Error(), "stop all servers") {
+		t.Errorf("a confirmation ends with %v", err)
 	}
 }
 
@@ -136,8 +137,12 @@ func TestEachReleaseHasUpgradeNotesAndAWayBack(t *testing.T) {
 
 func TestTheStatusOfAnUpgradeNamesReleasesAndTheirChanges(t *testing.T) {
 	t.Parallel()
-	text := language.Lines(openUpgradedServer(t).upgrade.describeUpgrade(state.PreviousVersion), "en")
-	for _, want := range []string{"from 0.4 to", "CHANGELOG.md", "0.5: ", "write the key down"} {
+	s := openUpgradedServer(t) // on the data of release 0.2
+	text := language.Lines(append(s.upgrade.describeUpgrade(s.data.SiteVersion()), s.upgrade.problems()[0].What), "en")
+	if strings.Contains(text, "from 0.4") || strings.Contains(text, "from release 0.4") {
+		t.Errorf("the site has never run 0.4:\n%s", text)
+	}
+	for _, want := range []string{"format of release 0.4", "needs a backup", "CHANGELOG.md", "0.5: ", "key down"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%q is missing in:\n%s", want, text)
 		}

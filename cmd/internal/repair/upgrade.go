@@ -111,9 +111,10 @@ func undoUpgrade(ctx context.Context, c config.Config, out io.Writer) error {
 			"Keys that the old program doesn't know were removed: {0}. The whole configuration is kept in {1}.").
 			With(strings.Join(removed, ", "), c.Path+config.UpgradedSuffix))
 	}
-	lines = append(lines, problem.Say("本节点可以换回 {0}，记录不会丢失。现在请安装旧程序并重启服务，再对其他节点依次操作。",
-		"This node is ready for release {0}, with its whole record. Now install the old program and restart the "+
-			"server; then do the same at the next node.").With(ReleaseAt(from).Number))
+	lines = append(lines, problem.Say("本节点可以改用 {0}，记录不会丢失；更早的版本不能使用这些数据。"+
+		"现在请安装 {0} 并重启服务，再对其他节点依次操作。",
+		"This node is ready for release {0}, with its whole record; an earlier release can't use it. Now install {0} "+
+			"and restart the server; then do the same at the next node.").With(ReleaseAt(from).Number))
 	_, err = fmt.Fprintln(out, language.Lines(lines, language.Terminal()))
 	return err
 }

@@ -45,8 +45,8 @@ func releasesSince(clusterVersion uint32) []PastRelease {
 
 // ChangesSince names what behaves differently after an upgrade from an old cluster version.
 func ChangesSince(clusterVersion uint32) []problem.Phrase {
-	lines := []problem.Phrase{problem.Say("以下行为有变化，完整清单见手册 CHANGELOG.md：",
-		"Some things behave differently. The manual's CHANGELOG.md lists them all:")}
+	lines := []problem.Phrase{problem.Say("以下行为有变化。完整清单，包括跳过的版本，见手册 CHANGELOG.md：",
+		"Some things behave differently. The manual's CHANGELOG.md lists them all, also for releases that you skip:")}
 	for _, r := range releasesSince(clusterVersion) {
 		lines = append(lines, r.nextChanges)
 	}
