@@ -38,6 +38,26 @@ var smallestLinks = map[string]func(*testing.T) smallestLink{
 			fmt.Sprintf("bundles: {tcpcl: %q, peers: [{name: b, by: tcpcl, site: 2, from: [127.0.0.1/32]}]}", address),
 			fmt.Sprintf("bundles: {peers: [{name: a, by: tcpcl, site: 1, address: %q}]}", address)}}
 	},
+	"udpcl": func(t *testing.T) (l smallestLink) {
+		addresses := [2]string{freeAddress(t, "udp"), freeAddress(t, "udp")}
+		for i := range l.at {
+			l.at[i] = fmt.Sprintf("bundles: {udpcl: %q, peers: [{name: other, by: udpcl, address: %q, clear: true, "+
+				"node: ipn:%d.0, carries: [%[3]d]}]}", addresses[i], addresses[1-i], 2-i)
+		}
+		return l
+	},
+	"satphone": func(t *testing.T) (l smallestLink) {
+		sky, numbers := peer.NewATNetwork(1, 0, 10*time.Millisecond), [2]string{"17400000001", "17400000002"}
+		for i := range l.at {
+			modem := peer.NewATModem(peer.ATQuirks{})
+			sky.Join(numbers[i], modem)
+			port, err := modem.ServePTY(t.Context())
+			noError(t, err)
+			l.at[i] = fmt.Sprintf("satphones: [{name: sat, port: %s, peers: [{site: %d, number: %q}]}]",
+				port, 2-i, numbers[1-i])
+		}
+		return l
+	},
 	"gap": func(t *testing.T) smallestLink {
 		const diode = "gap: {out: %s, in: %s, sites: [%d]}"
 		down, up := t.TempDir(), t.TempDir()
