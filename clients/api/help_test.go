@@ -56,6 +56,18 @@ func TestAPhoneThatHasLostItsLogInCallsForHelpAndGetsNothingBack(t *testing.T) {
 	wantReason(t, err, "phone_revoked")
 }
 
+func TestAPhoneCallsForHelpAfterItsUserHasChangedTheirOwnPassword(t *testing.T) {
+	h := phoneSite(t, apitest.Options{})
+	_, p := enrolPhone(t, h, invite(t, login(t, h, "dave"), wire.PhoneInvitationRequest{User: "alice"}).Code, "")
+	if err := login(t, h, "alice").ChangePassword(t.Context(), apitest.Password, "a-new-long-password"); err != nil {
+		t.Fatal(err)
+	}
+	reply := callOfEndedPhone(t, h, wire.PhoneAlert{ID: p.ID, Secret: p.Secret, Key: true})
+	if got := h.Help.Raised(); len(got) != 1 || got[0].Unit != aliceUnit || !strings.Contains(got[0].Text, "未鉴权") {
+		t.Errorf("%s: %+v", reply, got)
+	}
+}
+
 func TestAPhoneThatTheRecordHasForgottenCallsForHelpUnderItsOwnName(t *testing.T) {
 	h := phoneSite(t, apitest.Options{})
 	dora := login(t, h, "dora")
