@@ -134,9 +134,16 @@ func afterName(h commandHandler) commandHandler {
 	return func(ctx context.Context, words []string) (string, error) { return h(ctx, words[1:]) }
 }
 
-// openControl opens the control socket, and says which part answers which command.
-func (s *server) openControl(ctx context.Context) error {
-	s.control = &control{core: &s.core, answers: controlAnswers{
+// openControlSocket comes before the record is opened, which may take seconds. An operator's command then waits for its
+// answer, and isn't told that no server runs.
+func (s *server) openControlSocket(ctx context.Context) error {
+	s.control = &control{core: &s.core}
+	return s.control.open(ctx)
+}
+
+// openControl says which part answers which command.
+func (s *server) openControl(context.Context) error {
+	s.control.answers = controlAnswers{
 		reports: map[string]func() any{
 			"status":   func() any { return s.operatorStatus() },
 			"gateways": func() any { return s.equipment.gateways.All() },
@@ -165,6 +172,6 @@ func (s *server) openControl(ctx context.Context) error {
 			"courier": controlapi.CourierTimeout, "backups": controlapi.BackupTimeout,
 			"upgrade": controlapi.BackupTimeout, "state": controlapi.BackupTimeout,
 		},
-	}}
-	return s.control.open(ctx)
+	}
+	return nil
 }

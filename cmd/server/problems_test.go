@@ -9,12 +9,14 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -22,6 +24,7 @@ import (
 
 	"github.com/guantong-net/guantong/cmd/internal/commands"
 	"github.com/guantong-net/guantong/cmd/internal/controlapi"
+	"github.com/guantong-net/guantong/fusion/duty/problem"
 	"github.com/guantong-net/guantong/testbed/check/needs"
 )
 
@@ -124,6 +127,10 @@ func TestANodeThatStartsSaysSoAndThenOnlyWhatIsTrue(t *testing.T) {
 		n.Kill()
 		noError(t, n.Launch(context.WithoutCancel(t.Context())))
 		t.Cleanup(n.Process.Kill)
+		r.Until(time.Minute, "the control socket", func() bool {
+			conn, err := new(net.Dialer).DialContext(t.Context(), "unix", filepath.Join(n.Data(), controlapi.Socket))
+			return err == nil && conn.Close() == nil
+		})
 		r.Until(time.Minute, "the first list", func() bool {
 			hasList := r.Status(n).Problems != nil
 			for _, command := range [][]string{{"doctor"}, {"status", "-json=false"}} {
@@ -136,7 +143,7 @@ func TestANodeThatStartsSaysSoAndThenOnlyWhatIsTrue(t *testing.T) {
 		})
 		return texts
 	}
-	const noQuorum, noAnswer = "quorum", "doesn't answer"
+	const noAnswer = "doesn't answer"
 	r.Nodes[0].Kill()
 	r.Nodes[1].Kill()
 	texts := restart()
@@ -144,10 +151,17 @@ func TestANodeThatStartsSaysSoAndThenOnlyWhatIsTrue(t *testing.T) {
 		t.Errorf("without the other nodes:\n%s", texts)
 	}
 	r.Start(r.Nodes[:2]...)
-	r.Until(time.Minute, "the others to have a quorum", func() bool {
-		return r.Leader() != nil && !r.DoctorNames(r.Nodes[0], "no_quorum") && !r.DoctorNames(r.Nodes[1], "no_quorum")
+	_, followers := r.AwaitLeader() // the leader's restart would cost the others their quorum for a moment
+	n = followers[0]
+	r.Until(time.Minute, "all nodes to serve", func() bool {
+		return !slices.ContainsFunc(r.Nodes, func(x *siteNode) bool {
+			st := r.Status(x)
+			return st.Problems == nil || slices.ContainsFunc(st.Problems, func(p problem.Problem) bool {
+				return p.Kind == "no_quorum" || strings.HasPrefix(p.Kind, "node_")
+			})
+		})
 	})
-	if texts := restart(); strings.Contains(texts, noQuorum) || strings.Contains(texts, noAnswer) {
+	if texts := restart(); strings.Contains(texts, "[urgent]") {
 		t.Errorf("with the other nodes:\n%s", texts)
 	}
 }

@@ -70,6 +70,7 @@ func newServer(ctx context.Context, c config.Config, source siteSource, reloads 
 		{"clock", s.clock.open},
 		{"node port", s.nodes.openNodePort},
 		{"power", s.power.open},
+		{"control socket", s.openControlSocket},
 		{"record", s.openRecord},
 		{"site", s.openSite},
 		{"former address", s.nodes.lookForOriginal},
@@ -95,7 +96,7 @@ func newServer(ctx context.Context, c config.Config, source siteSource, reloads 
 		{"console", s.openConsole},
 		{"escalation", s.duty.openEscalation},
 		{"profiles", s.openProfiles},
-		{"control socket", s.openControl},
+		{"operators' commands", s.openControl},
 	} {
 		if err := step.open(ctx); err != nil {
 			return nil, errors.Join(fmt.Errorf("open %s: %w", step.name, err), s.abandon(), s.close())

@@ -24,7 +24,7 @@ import (
 const faultsEvery = 2 * time.Second
 
 // A node that starts has no leader, and no contact with other nodes, sites and devices. It makes no list until it has
-// them, or has waited for startGrace.
+// them and has caught up, or has waited for startGrace.
 const (
 	startGrace = 5 * time.Second
 	startPoll  = 200 * time.Millisecond
@@ -78,7 +78,7 @@ func (p *Problems) Run(ctx context.Context) error {
 	began := time.Now()
 	for range jobs.NowAndEvery(ctx, startPoll) {
 		_, common := p.survey(ctx, &live)
-		if doctor.Summary(common).Urgent == 0 || time.Since(began) >= startGrace {
+		if (doctor.Summary(common).Urgent == 0 && p.Nodes.CaughtUp()) || time.Since(began) >= startGrace {
 			break
 		}
 	}
