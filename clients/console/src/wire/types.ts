@@ -1083,6 +1083,7 @@ export interface EventObjects {
   incident_item: IncidentItem
   layer: Layer
   lost: Lost
+  matter: StoredMatter
   member: Member
   message: Message
   minute: Minute
@@ -2068,6 +2069,50 @@ export interface MarkRequest {
   text: string
 }
 
+/** wire.MatterEnding */
+export interface MatterEnding {
+  news?: number
+  result?: string
+}
+
+/** matter.Object */
+export type MatterObject = 'alert' | 'message' | 'report' | 'call' | 'unit' | 'burst'
+
+/** matter.Part */
+export interface MatterPart {
+  kind: QueueKind
+  object: MatterObject
+  id: ID
+  unit?: Num
+  since: number
+  n: number
+  unread?: boolean
+  taken_by?: string
+  over?: boolean
+  carrier?: boolean
+  far?: boolean
+}
+
+/** wire.MatterPassing */
+export interface MatterPassing {
+  to?: string
+}
+
+/** matter.Result */
+export interface MatterResult {
+  by: string
+  at: number
+  text?: string
+}
+
+/** matter.State */
+export type MatterState = 'waiting' | 'taken' | 'ended'
+
+/** wire.MatterTaking */
+export interface MatterTaking {
+  news?: number
+}
+
 /** wire.Me */
 export interface Me {
   user: User
@@ -2223,6 +2268,26 @@ export interface MumbleLink {
 export interface MumbleRequest {
   name?: string
   unit?: Num
+}
+
+/** wire.Matter */
+export interface NamedMatter {
+  id: ID
+  state: MatterState
+  kind: QueueKind
+  unit?: Num
+  incident?: ID
+  exercise?: string
+  opened: number
+  taken_by?: string
+  taken_at?: number
+  position?: Num
+  safe?: number
+  ended?: number
+  results?: MatterResult[]
+  news: number
+  parts: MatterPart[]
+  names: Record<string, string>
 }
 
 /** state.Nameplate */
@@ -3188,55 +3253,47 @@ export interface QueueItem {
   stage: number
   counts: Record<string, number>
   parts: QueuePart[]
+  state?: MatterState
+  news?: number
+  taken_at?: number
+  safe?: number
+  results?: MatterResult[]
 }
 
-/** queue.Kind */
+/** matter.Kind */
 export type QueueKind =
     | 'sos'
     | 'plea'
     | 'casualties'
     | 'zone'
     | 'support'
+    | 'call_off'
+    | 'text'
+    | 'missed_call'
+    | 'report'
+    | 'said'
     | 'order'
     | 'held_warning'
     | 'signoff'
-    | 'text'
-    | 'missed_call'
     | 'overdue'
     | 'unconfirmed'
     | 'dark_site'
-    | 'report'
     | 'deadline'
     | 'standing'
 
 /** queue.QueuePart */
 export interface QueuePart {
-  kind:
-    | 'sos'
-    | 'plea'
-    | 'casualties'
-    | 'zone'
-    | 'support'
-    | 'order'
-    | 'held_warning'
-    | 'signoff'
-    | 'text'
-    | 'missed_call'
-    | 'overdue'
-    | 'unconfirmed'
-    | 'dark_site'
-    | 'report'
-    | 'deadline'
-    | 'standing'
+  kind: QueueKind
   object:
     | 'alert'
     | 'message'
     | 'report'
     | 'call'
+    | 'unit'
+    | 'burst'
     | 'order'
     | 'notice'
     | 'incident'
-    | 'unit'
     | 'site'
     | 'arrival'
     | 'signoff'
@@ -3260,6 +3317,10 @@ export interface QueuePart {
   stage: number
   taken_by?: string
   carrier?: boolean
+  matter?: ID
+  news?: number
+  unread?: boolean
+  over?: boolean
 }
 
 /** state.ReachTest */
@@ -4352,6 +4413,25 @@ export interface StepOutcome {
 
 /** state.StepState */
 export type StepState = 'waiting' | 'running' | 'asked' | 'done' | 'failed' | 'skipped' | 'cancelled'
+
+/** matter.Matter */
+export interface StoredMatter {
+  id: ID
+  state: MatterState
+  kind: QueueKind
+  unit?: Num
+  incident?: ID
+  exercise?: string
+  opened: number
+  taken_by?: string
+  taken_at?: number
+  position?: Num
+  safe?: number
+  ended?: number
+  results?: MatterResult[]
+  news: number
+  parts: MatterPart[]
+}
 
 /** state.PhoneInvitation */
 export interface StoredPhoneInvitation {
