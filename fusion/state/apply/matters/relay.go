@@ -106,9 +106,10 @@ func takeTold(c *apply.Change, x toldOp, o *op.Op, _ uint64) error {
 	}
 	told := matter.Told{TakenBy: foreign(x.TakenBy), Safe: x.Safe,
 		Result: matter.Result{By: foreign(x.EndedBy), At: c.At(), Text: x.Result}}
+	mayTell := func(p matter.Part) bool { return p.Unit.Site() == o.Origin || isBelow(c, p.Unit.Site(), o.Origin) }
 	b := bookOf(c)
 	for _, id := range x.Parts {
-		b.Hear(id, told, func(p matter.Part) bool { return p.Unit.Site() == o.Origin || isBelow(c, p.Unit.Site(), o.Origin) })
+		b.Hear(id, told, mayTell)
 	}
 	closeBook(c, b)
 	return nil
