@@ -48,9 +48,12 @@ func (n *Node) Command(t command.Type, id fusion.ID, by string, payload any) (co
 // Propose writes a command to the site's log and waits until it is applied here. The result may be a refusal
 // by the state: see Result.Err. A command without a stamp gets one of this node's clock.
 //
-// With several nodes the command goes to the leader, and Propose waits up to Config.Hold for one. Files that
-// the command names are first copied to a majority of the voters. A server without a quorum holds the command
-// as ProposeOrHold does, unless its class needs one.
+// With several nodes the command goes to the leader, and Propose waits up to Config.Hold for one to be elected. Files
+// that the command names are first copied to a majority of the voters.
+//
+// Without a quorum, a server still carries out people's work, such as a message: it stores the command in its outbox
+// ("holds" it), applies it to a provisional copy of the state, and returns that result. The command reaches the log
+// when the quorum is back. Definitions and rights are refused meanwhile.
 //
 // If ctx ends first, its error is returned and the outcome is unknown. Other errors are typed:
 //   - CutOff no_leader: not proposed.
@@ -61,7 +64,7 @@ func (n *Node) Command(t command.Type, id fusion.ID, by string, payload any) (co
 //   - Busy, BadRequest.
 //   - Broken: the node can't serve.
 func (n *Node) Propose(ctx context.Context, cmd command.Command) (state.Result, error) {
-	if !n.cfg.Serves || !n.mayHold(cmd) {
+	if !n.cfg.Serves || !n.mayHold(cmd) { // a repair tool, which serves no clients, never holds
 		return n.commit(ctx, cmd)
 	}
 	const needsResult = true
@@ -75,7 +78,7 @@ func (n *Node) commit(ctx context.Context, cmd command.Command) (state.Result, e
 	if err != nil {
 		return state.Result{}, err
 	}
-	if err := n.awaitReunion(ctx); err != nil {
+	if err := n.awaitReunion(ctx); err != nil { // what this node has held without a quorum goes into the log first
 		return state.Result{}, err
 	}
 	if err := n.spreadFiles(ctx, cmd); err != nil && !n.mayProposeWithoutFiles(cmd, err) {
@@ -84,7 +87,7 @@ func (n *Node) commit(ctx context.Context, cmd command.Command) (state.Result, e
 	if n.cfg.Peers == nil {
 		return n.apply(ctx, data)
 	}
-	return n.routeShown(ctx, data, n.cfg.Hold)
+	return n.routeShown(ctx, data, n.cfg.Hold) // to the leader; it returns when this node's reads show the change
 }
 
 // ProposeHere proposes only if this node leads. Other nodes call it to forward their proposals.
@@ -124,7 +127,7 @@ func (n *Node) applyAt(ctx context.Context, data []byte) (state.Result, uint64, 
 	if err := n.checkLeaderSpace(data); err != nil {
 		return state.Result{}, 0, err
 	}
-	if err := n.migrate(); err != nil {
+	if err := n.migrate(); err != nil { // once, if an earlier release has written the record
 		return state.Result{}, 0, err
 	}
 	select {

@@ -9,9 +9,14 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice"
 )
 
-// This file keeps partners apart. Accounts that share a group work together in it, so they read and hear each other.
-// A site has agreed to a joint group with us alone, so nothing passes between it and any other partner.
+// This file keeps partners apart. A partner is another organisation, such as the army or a rescue team, that is shown a
+// part of our work. It either has an account here, or runs a site of its own. Accounts that share a group work together
+// in it, so they read and hear each other. A site has agreed to a joint group with us alone, so nothing passes between
+// it and any other partner.
+//
+// A survey (see.go) works out what one partner is shown, and a scope is one grant of that, such as the places in an area.
 
+// findPartners notes which units belong to partners with accounts, and which devices are other partners'.
 func (s *survey) findPartners() {
 	partners, err := s.view.Partners()
 	s.note(err)
@@ -59,13 +64,14 @@ func (s *survey) readsGuest(n fusion.Number) bool {
 	return n == s.Partner.Unit || (s.Partner.Kind == state.PartnerAccount && s.accounts[n])
 }
 
-// Partners talk as radio nets, since a burst keeps its net at all nodes and sites.
+// Speech is marked with the radio net that it came from, and keeps that mark at all nodes and sites. So a partner's
+// speech gets a made-up net with this prefix, by which any listener can tell whose it is.
 const netPrefix = state.PartnerNet
 
 // IsNet reports whether a net stands for a partner's site or device.
 func IsNet(net string) bool { return strings.HasPrefix(net, netPrefix) }
 
-// SiteNet returns the net of a partner's site. In an order's list it also stands for an account.
+// SiteNet returns the net of a partner's site. Among those who must confirm an order, it also names an account.
 func SiteNet(partner fusion.ID) string { return netPrefix + partner.String() }
 
 // VoiceID identifies a device's Mumble app. It differs from the device's ID, or the TAK app would count as connected.
@@ -81,8 +87,8 @@ type Listener struct {
 	Exercises bool // they are disclosed too
 }
 
-// Hears reports whether a burst is disclosed. Of groups that are patched to the disclosed one, only an order's signal
-// is: the order's text goes to all of them.
+// Hears reports whether a burst is disclosed. Of groups that are patched to the disclosed one, only the alarm tone of an
+// evacuation order is: the order's text goes to all of them.
 func (l Listener) Hears(info voice.Info) bool {
 	isOtherPartner := IsNet(info.Net) && (!l.Device || !strings.HasPrefix(info.Net, state.PartnerDeviceNet))
 	isSignal := info.Talker == 0 && info.Net == "" &&

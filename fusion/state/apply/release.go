@@ -12,16 +12,19 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// ReleaseSubject declares the releases that sites run. Each tells its neighbours, so that they send only what it reads.
+// Each site tells the others which release of the software it runs, so that they send it only what it can read.
+
+// ReleaseSubject declares the command that notes our own release, and the op that tells it to another site.
 func ReleaseSubject() Subject {
 	return Subject{
 		Commands: Commands{
 			command.ReleaseSet: OnCommand[state.ReleaseName]{Run: (*Change).setRelease},
 		},
 		Ops: Ops{
+			// On a thin link only the newest one is sent, after all that people have written.
 			op.ReleaseTold: OnOp[releaseOp]{Thin: op.State, FromSite: (*Change).takeRelease},
 		},
-		Again: Resenders{
+		Again: Resenders{ // for a site that has lost our op by restoring a backup
 			releaseRef: func(c *Change, dest fusion.Site, _ string) { c.tellRelease([]fusion.Site{dest}) },
 		},
 	}
@@ -60,7 +63,8 @@ func (c *Change) tellRelease(to []fusion.Site) {
 	}
 	for batch := range slices.Chunk(to, op.MaxAudience) {
 		o := op.Op{ID: c.OwnOpID(releaseRef, batch[0]), Type: op.ReleaseTold, Precedence: uint8(fusion.Priority)}
-		c.Send(ledger.Letter{Op: o, About: releaseRef, Stays: true}, releaseOp{own.Name, own.Version}, batch)
+		letter := ledger.Letter{Op: o, About: releaseRef, Stays: true} // it replaces an earlier one, and is never given up
+		c.Send(letter, releaseOp{own.Name, own.Version}, batch)
 	}
 }
 
@@ -75,8 +79,9 @@ func (c *Change) takeRelease(x releaseOp, o *op.Op, seq uint64) error {
 	return nil
 }
 
+// saveRelease stores another site's release. What that site couldn't read may be readable now, or the reverse.
 func (c *Change) saveRelease(s fusion.Site, x state.Release) {
 	c.Save(state.ReleaseKey(s, x.Incarnation), x)
-	c.askAgainIfGoneBack(s)
-	c.markLongTextsShown(s)
+	c.askAgainIfGoneBack(s) // after a downgrade it needs our untaken alerts in the older form
+	c.markLongTextsShown(s) // after an upgrade it shows the long texts that it has kept
 }
