@@ -349,7 +349,7 @@ func TestTheScreenCountsCallersWhoWaitToBeCalledBack(t *testing.T) {
 		{Outside: true, Start: now - 1, Answered: now, By: "dora"},
 		{Outside: true, Start: now, Returned: true},
 		{Outside: true, Start: now - 3*3600_000},
-		{Outside: true, Start: now - 13*3600_000}, // it has left the queue
+		{Outside: true, Start: now - 13*3600_000}, // time ends nothing that is owed
 		{Outside: true, Start: now, By: "system", ToDigits: "13999990000"},
 		{FromName: "预警叫应", ToDigits: "13999990000", Start: now},
 		{From: 10802, To: 10803, Start: now},
@@ -359,7 +359,7 @@ func TestTheScreenCountsCallersWhoWaitToBeCalledBack(t *testing.T) {
 	}
 	items := situationOf(t, h, createLink(t, h, `{"name":"大厅"}`).Secret).Items
 	i := slices.IndexFunc(items, func(x wire.SituationItem) bool { return x.Kind == "missed" })
-	if i < 0 || items[i].Count != 3 || items[i].Since != now-3*3600_000 {
+	if i < 0 || items[i].Count != 4 || items[i].Since != now-13*3600_000 {
 		t.Errorf("%+v", items)
 	}
 	_, text := bearerRequest(t, h, "GET", "/calls/log?unreturned=1", login(t, h, "dora").Token(), "")
