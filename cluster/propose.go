@@ -197,7 +197,11 @@ func (n *Node) encode(cmd *command.Command) ([]byte, error) {
 	if len(cmd.Jumps) == 0 { // or another node has dated it
 		cmd.Jumps = state.JumpsFor(*cmd, n.usableJumps())
 	}
-	*cmd = apply.WithVerdicts(*cmd)
+	if current > state.PreviousVersion {
+		*cmd = apply.WithVerdicts(*cmd)
+	} else {
+		*cmd = apply.WithVerdictsOf04(*cmd)
+	}
 	if needed := n.machine.Since(*cmd); needed > current {
 		return nil, fusion.E(fusion.Busy, "not_all_upgraded", "it needs cluster version %d, the site is at %d: "+
 			"upgrade every node, then run guantong upgrade confirm", needed, current)

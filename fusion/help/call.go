@@ -13,7 +13,7 @@ import (
 func IsSOS(text string) bool { return reply.Read(text).SOS }
 
 // MayBe reports whether a text may be a call for help. It must become an alert if it can't be delivered.
-func MayBe(text string) bool { return reply.Distress(text) }
+func MayBe(text string) bool { return reply.DistressWords(text) }
 
 // LoggedOut is the Note of a call from a device that has lost its log-in.
 const LoggedOut = "该设备已不能登录，收不到回复，请电话联系" // "it can't log in, and gets no answer; please telephone"

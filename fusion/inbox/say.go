@@ -56,7 +56,7 @@ func (b *Inbox) Say(ctx context.Context, in Incoming) (Outcome, error) {
 	if err == nil {
 		return t.outcome, nil
 	}
-	if t.said.Distress {
+	if t.said.DistressWords {
 		return t.callForHelp(ctx, 0) // without a group, since it may be private
 	}
 	t.outcome.Answers = append(t.outcome.Answers, t.refusal(err))
@@ -125,7 +125,7 @@ func (t *typed) refusal(err error) Answer {
 // beside a code, which an order's list doesn't show.
 func (t *typed) post(ctx context.Context) error {
 	calling := t.box.isCalling()
-	if (calling || t.said.Distress) && t.isBarred() {
+	if (calling || t.said.DistressWords) && t.isBarred() {
 		err := t.write(ctx, t.ID, nil) // from the device's own unit, so that the answer finds it
 		if err == nil {
 			t.outcome.answer(Attention, textOnlyToDutyRoom+excerpt(t.Text))
@@ -161,7 +161,7 @@ func (t *typed) write(ctx context.Context, id fusion.ID, to []fusion.Number) err
 		err = guest.Post(ctx, to, t.Text)
 	default:
 		q := dispatch.Text(slices.Clone(to), t.Label+t.Text)
-		if q.Alerted = t.said.Distress; t.Label != "" {
+		if q.Alerted = t.said.DistressWords; t.Label != "" {
 			q.Verdict = state.VerdictOf(t.said, t.said.HasFigure)
 		}
 		var posted dispatch.Added[state.Message]

@@ -118,7 +118,7 @@ type phrase struct {
 
 // parse covers a clause with the fewest phrases, since people leave out punctuation. It returns nil if a
 // character is left over.
-func parse(clause []rune) []phrase {
+func parse(grammar []production, clause []rune) []phrase {
 	if len(clause) > maxClause {
 		return nil
 	}

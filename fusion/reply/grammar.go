@@ -20,13 +20,22 @@ const (
 	allIsWell              // 一切正常, 无人受伤
 	aside                  // 加强巡查, 雨很大: it adds to a reply, but is none by itself
 	filler                 // a name or a greeting
+
+	// Only a request has these.
+	need         // 急需饮用水50箱
+	moreSupplies // 棉被100床, after a need
+	damage       // 库尾村路断, 停电
+	noCasualties // 无伤亡
 )
 
-// grammar is all that is understood. Of two rules that match the same words, the first counts.
-var grammar = []struct {
+// production is the rule for one kind of phrase. Of two that match the same words, the first counts.
+type production struct {
 	kind kind
 	rule rule
-}{
+}
+
+// replyGrammar is all that is understood as a reply.
+var replyGrammar = []production{
 	{one, onePhrase},
 	{received, oneOf(receivedPhrase, agreedPhrase)},
 	{thanks, thanksPhrase},

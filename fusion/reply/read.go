@@ -30,8 +30,12 @@ type Meaning struct {
 	// These are set whether the text is understood or not.
 	Acknowledges bool // a clause says "received". The writer may believe that the text has confirmed
 	HasFigure    bool // it seems to have a number of moved people
-	Distress     bool // it has words of distress
+	Distress     bool // it has words of distress, and is no Request
 	SOS          bool // it is an explicit call for help, such as SOS or 救命. Distress is set too
+	// Request says that it only asks for supplies, or tells of damage without casualties. It is never Understood.
+	Request bool
+	// DistressWords is Distress, but also for a Request with such words. Such a text must not be lost.
+	DistressWords bool
 }
 
 // Away reports whether the writer says that they aren't at their post.
@@ -43,10 +47,9 @@ func (m Meaning) NeedsHuman() bool { return !m.Understood || m.Away() || m.Remai
 // Read returns the meaning of a text. Its cost grows with the text's length, up to that of the longest message.
 func Read(text string) Meaning {
 	text = fold(text[:min(len(text), maxSearched)])
-	m := Meaning{SOS: isSOS(text)}
-	m.Distress = m.SOS || inDistress(text)
+	m := urgencyOf(text)
 	phrases, whole := phrasesOf(text)
-	if whole && !m.Distress {
+	if whole && !m.DistressWords && !m.Request {
 		if understood, ok := meaningOf(phrases); ok {
 			return understood
 		}
@@ -56,16 +59,25 @@ func Read(text string) Meaning {
 	return m
 }
 
-// Triage is Read for callers that only sort a text. If it isn't understood, only Distress is set, and the rest of
-// the text isn't parsed.
+// urgencyOf sets the fields that say how soon a human must read a folded text.
+func urgencyOf(text string) Meaning {
+	m := Meaning{SOS: isSOS(text)}
+	m.DistressWords = m.SOS || inDistress(text)
+	m.Request = !m.SOS && isRequest(text)
+	m.Distress = m.DistressWords && !m.Request
+	return m
+}
+
+// Triage is Read for callers that only sort a text. If it isn't understood, Acknowledges and HasFigure aren't set,
+// which spares parsing the rest of it.
 func Triage(text string) Meaning {
 	text = fold(text[:min(len(text), maxSearched)])
-	if isSOS(text) || inDistress(text) {
-		return Meaning{Distress: true}
+	if m := urgencyOf(text); m.DistressWords || m.Request {
+		return m
 	}
 	var phrases []phrase
 	for _, clause := range clausesOf(text) {
-		found := parse(clause)
+		found := parse(replyGrammar, clause)
 		if found == nil {
 			return Meaning{}
 		}
@@ -77,6 +89,12 @@ func Triage(text string) Meaning {
 
 // Distress is Read(text).Distress, for callers that need no more. It costs less.
 func Distress(text string) bool {
+	text = fold(text[:min(len(text), maxSearched)])
+	return isSOS(text) || (inDistress(text) && !isRequest(text))
+}
+
+// DistressWords is Read(text).DistressWords, likewise.
+func DistressWords(text string) bool {
 	text = fold(text[:min(len(text), maxSearched)])
 	return isSOS(text) || inDistress(text)
 }
@@ -103,7 +121,7 @@ func ReadCoded(text string) (code string, m Meaning) {
 func phrasesOf(text string) (phrases []phrase, whole bool) {
 	whole = true
 	for _, clause := range clausesOf(text) {
-		found := parse(clause)
+		found := parse(replyGrammar, clause)
 		phrases, whole = append(phrases, found...), whole && found != nil
 	}
 	return phrases, whole

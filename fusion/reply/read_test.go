@@ -215,11 +215,11 @@ func TestACodeFollowsTheWordThatConfirms(t *testing.T) {
 }
 
 func TestTriageSortsAsReadDoes(t *testing.T) {
-	for _, text := range []string{"", "收到", "收到，我不走", "我不走，收到", "好的 有人掉河里了", "SOS", "未到岗",
+	for _, text := range []string{"", "收到", "收到，我不走", "我不走，收到", "好的 有人掉河里了", "SOS", "未到岗", "收到，急需帐篷", "缺棉被",
 		"应转50人，已转42人，未转8人", "已转移 35 人 ^_^", "台风、暴雨预警收到", strings.Repeat("收到", 80)} {
 		got, want := reply.Triage(text), reply.Read(text)
 		if !want.Understood {
-			want = reply.Meaning{Distress: want.Distress}
+			want.Acknowledges, want.HasFigure = false, false
 		}
 		if !reflect.DeepEqual(got, want) {
 			t.Errorf("%q: %+v, want %+v", text, got, want)
@@ -229,18 +229,21 @@ func TestTriageSortsAsReadDoes(t *testing.T) {
 
 func FuzzRead(f *testing.F) {
 	for _, text := range []string{"已到岗，全村已转移一百零五人，需要支援", "石门村收到[抱拳]", "收到 123，1,200人", "\xff1 ",
-		strings.Repeat("好", 63), strings.Repeat("马上通知", 16), "又转移5人，累计九万九千人"} {
+		strings.Repeat("好", 63), strings.Repeat("马上通知", 16), "又转移5人，累计九万九千人", "无伤亡，路断，急需：水5箱"} {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		m := reply.Read(text)
 		reply.ReadCoded(text)
-		rest := reply.Meaning{Acknowledges: m.Acknowledges, HasFigure: m.HasFigure, Distress: m.Distress, SOS: m.SOS}
+		rest := reply.Meaning{Acknowledges: m.Acknowledges, HasFigure: m.HasFigure, Distress: m.Distress, SOS: m.SOS,
+			Request: m.Request, DistressWords: m.DistressWords}
 		switch {
 		case !m.Understood && !reflect.DeepEqual(m, rest):
 			t.Errorf("%q isn't understood, but says %+v", text, m)
 		case m.Understood && (m.Distress || strings.ContainsAny(text, "?？")), m.Distress != reply.Distress(text):
 			t.Errorf("%q: %+v", text, m)
+		case m.Request && (m.Understood || m.Distress), len(text) < 1000 && reply.Read(text+"，孩子还在里面").Request:
+			t.Errorf("%q as a request: %+v", text, m)
 		case len(text) < 1000 && reply.Read(text+"，我不走").Understood:
 			t.Errorf("%q swallows a refusal", text)
 		}

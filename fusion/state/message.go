@@ -30,7 +30,8 @@ func MessageOf(cmd command.Command) (Message, error) {
 	m.At = cmp.Or(m.At, Millis(cmd.At))
 	m.Verdict = cmp.Or(m.Verdict, VerdictOn(cmd, cmd.ID))
 	m.Plea = PleaOf(m)
-	if m.Verdict == VerdictUnclear && m.Outside == nil && slices.Contains(m.To, DutyRoom(m.From)) {
+	isUnclear := m.Verdict == VerdictUnclear && slices.Contains(m.To, DutyRoom(m.From))
+	if m.Outside == nil && (isUnclear || m.Verdict == VerdictRequest) {
 		m.Unclear = &Unclear{}
 	}
 	return m, nil

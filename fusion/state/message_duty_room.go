@@ -26,7 +26,8 @@ type Plea struct {
 	ReadBy string `json:"read_by,omitempty"` // the dispatcher who read it first
 }
 
-// Unclear marks a text to the duty room that wasn't wholly understood, and has no words of distress.
+// Unclear marks a text that a dispatcher must read, but that is no plea: a request for supplies, or a text to the duty
+// room that wasn't wholly understood.
 type Unclear struct {
 	ReadBy string `json:"read_by,omitempty"` // the dispatcher who read it first
 }

@@ -198,9 +198,9 @@ type Message struct {
 	// Outside: set if it came by SMS, satellite telephone or Beidou.
 	Outside *Outside `json:"outside,omitempty"`
 	Plea    *Plea    `json:"plea,omitempty"` // set if it reads like a call for help
-	// Unclear: set if it is for the duty room, and a dispatcher must read it because it wasn't understood.
+	// Unclear: set if a dispatcher must read it: it is a request, or is for the duty room and wasn't understood.
 	Unclear *Unclear    `json:"unclear,omitempty"`
-	Verdict TextVerdict `json:"verdict,omitempty"` // understood, unclear (it needs a human) or distress
+	Verdict TextVerdict `json:"verdict,omitempty"` // understood, unclear (it needs a human), request or distress
 	// Written is when it was written, if it then waited for a network.
 	Written Millis `json:"written,omitempty"`
 	// Came is when it came from another site or a terminal, if that is after At. Its lifetime counts from then.

@@ -18,12 +18,13 @@ type TextVerdict string
 const (
 	VerdictUnderstood TextVerdict = "understood" // it needs no reader
 	VerdictUnclear    TextVerdict = "unclear"    // it needs a human
+	VerdictRequest    TextVerdict = "request"    // it needs a dispatcher, also in a group, but no life is at risk
 	VerdictDistress   TextVerdict = "distress"   // it needs a human at once
 )
 
 // Graver returns the verdict that asks for more attention.
 func (v TextVerdict) Graver(other TextVerdict) TextVerdict {
-	order := []TextVerdict{VerdictUnderstood, VerdictUnclear, VerdictDistress}
+	order := []TextVerdict{VerdictUnderstood, VerdictUnclear, VerdictRequest, VerdictDistress}
 	if slices.Index(order, other) > slices.Index(order, v) {
 		return other
 	}
@@ -40,6 +41,9 @@ func VerdictOn(cmd command.Command, id fusion.ID) (v TextVerdict) {
 	}
 	return v
 }
+
+// NeedsDesk reports whether a message is a plea or a request, which the duty room must get whoever it was sent to.
+func (m Message) NeedsDesk() bool { return m.InDistress() || m.Verdict == VerdictRequest }
 
 // InDistress reports whether a message had words of distress when it was accepted.
 func (m Message) InDistress() bool {

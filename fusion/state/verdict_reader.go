@@ -14,16 +14,19 @@ func VerdictOf(said reply.Meaning, leftOver bool) TextVerdict {
 	switch {
 	case said.Distress:
 		return VerdictDistress
+	case said.Request:
+		return VerdictRequest
 	case said.NeedsHuman() || leftOver:
 		return VerdictUnclear
 	}
 	return VerdictUnderstood
 }
 
-// HasHelpWords reports whether a message's text has words of distress.
+// HasHelpWords reports whether a message's text reads like a call for help.
 func (m Message) HasHelpWords() bool { return reply.Distress(m.Text) }
 
-// CallsForHelp reports whether a message that isn't accepted yet has such words, or is meant for the duty room.
+// CallsForHelp reports whether a message that isn't accepted yet must not be lost: it has words of distress, if
+// only in a request for supplies, or is meant for the duty room.
 func (m Message) CallsForHelp() bool {
-	return m.HasHelpWords() || slices.Contains(m.To, DutyRoom(m.From))
+	return reply.DistressWords(m.Text) || slices.Contains(m.To, DutyRoom(m.From))
 }

@@ -26,7 +26,7 @@ func (o *Desk) post(ctx context.Context, d draft, said reply.Meaning) error {
 	m, err := state.Look(o.deps.Record, func(v *state.View) (state.Message, error) {
 		return o.message(v, x, d.units, verdict)
 	})
-	if errors.Is(err, errNoDispatcher) && d.writer == 0 && said.Distress {
+	if errors.Is(err, errNoDispatcher) && d.writer == 0 && said.DistressWords {
 		o.pleaWithoutReader(d)
 	}
 	if err != nil {
@@ -40,7 +40,7 @@ func (o *Desk) post(ctx context.Context, d draft, said reply.Meaning) error {
 	}
 	err = o.deps.Record.WriteOrHold(ctx, command.MessagePost, d.id, m)
 	// If the disk is full, a text that may call for help becomes an alert. Only an understood text is Routine.
-	inboxAlerts := d.writer != 0 && said.Distress
+	inboxAlerts := d.writer != 0 && said.DistressWords
 	if fusion.FaultOf(err) == fusion.Full && m.Precedence != fusion.Routine && !inboxAlerts && o.deps.RefusedPlea != nil {
 		o.deps.RefusedPlea(o.deliveryID(x), m)
 	}

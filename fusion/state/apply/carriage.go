@@ -152,7 +152,7 @@ func (c *Change) passOnForeign(m *state.Message, from fusion.Site) bool {
 	lost := m.To[i]
 	readers := c.DutyReaders(lost)
 	wasGroup := state.FormerNameOf(c, lost) != "" || state.KindOf(c, lost) == "group"
-	if matters := m.InDistress() || (m.IsUrgent() && wasGroup); !matters || len(readers) == 0 {
+	if matters := m.NeedsDesk() || (m.IsUrgent() && wasGroup); !matters || len(readers) == 0 {
 		return false
 	}
 	m.To, m.DutyRoom, m.PassedOn = c.FitReaders(readers, state.MaxRecipients), true, true

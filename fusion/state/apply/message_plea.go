@@ -9,7 +9,7 @@ import (
 )
 
 // No call for help may go unread. So a new message that reaches a dispatcher's desk is sorted by its verdict: a plea
-// reads like distress, an unclear text needs a human, and most others only count as unopened in their thread.
+// reads like distress, a request or an unclear text needs a human, and most others only count as unopened.
 
 // awaitReader notes that a new message waits for a dispatcher. Call it before the message is indexed.
 func (c *Change) awaitReader(m *state.Message) {
@@ -25,12 +25,14 @@ func (c *Change) awaitReader(m *state.Message) {
 	toDutyRoom := slices.ContainsFunc(to, func(n fusion.Number) bool { return state.KindOf(c, n) != "group" })
 	fromDesk := m.Position != 0 && !c.byPhone
 	// Another site's order may well name the danger, and sounds anyhow.
-	if isOrder := m.Verdict != "" && fromDesk && !toDutyRoom && m.Precedence.Above(fusion.Immediate); !isOrder {
+	isOrder := m.Verdict != "" && fromDesk && !toDutyRoom && m.Precedence.Above(fusion.Immediate)
+	if !isOrder {
 		m.Plea = state.PleaOf(*m)
 	}
 	switch {
 	case m.Plea != nil, m.Verdict == state.VerdictUnderstood && !fromDesk:
-	case m.Verdict == state.VerdictUnclear && toDutyRoom && !fromDesk && !isCodedReport(m.Text):
+	case m.Verdict == state.VerdictRequest && !isOrder,
+		m.Verdict == state.VerdictUnclear && toDutyRoom && !fromDesk && !isCodedReport(m.Text):
 		m.Unclear = &state.Unclear{}
 	case !byDispatcher:
 		c.noteUnopened(*m, to)

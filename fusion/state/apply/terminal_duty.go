@@ -46,7 +46,7 @@ func (c *Change) postForPhone(m state.Message) error {
 // the first of them. The message may be a call for help whose group has ended while it waited for a link.
 func (c *Change) readdress(m state.Message) (_ state.Message, refusal, err error) {
 	// Add the duty room if the text asks for help or no recipient can read it, and no desk would see it.
-	needsDesk := m.InDistress() || !slices.ContainsFunc(m.To, c.mayReadText)
+	needsDesk := m.NeedsDesk() || !slices.ContainsFunc(m.To, c.mayReadText)
 	if needsDesk && len(c.deskRecipients(m)) == 0 && len(c.DutyReaders(m.From)) > 0 {
 		m.To = append(m.To, state.DutyRoom(m.From))
 	}

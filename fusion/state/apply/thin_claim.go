@@ -126,7 +126,7 @@ func messageOpClaim(x state.MessageOp, o Crossing) op.Claim {
 	m := state.Message{From: x.From, To: x.To, Position: x.Position, Text: x.Text}
 	c.Vital = isWithCaller(o, m, o.to)
 	distress := m.HasHelpWords()
-	chat := !distress && !c.Vital && m.CallsForHelp() // without words of distress, that means "for the duty room"
+	chat := !distress && !c.Vital && m.CallsForHelp() // it is for the duty room, or asks for supplies
 	if distress || chat {
 		c.Class, c.Subject, c.Chat = op.Help, messageRef(o.ID), chat
 	} else if ours, _ := kv.Get[state.Message](o, table.Message.OfID(o.ID)); ours.Exercise == "" {

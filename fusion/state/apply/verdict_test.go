@@ -69,10 +69,28 @@ func TestTheVerdictDecidesWhatWaitsForADispatcher(t *testing.T) {
 		{typed(10002, "明天几点开会", 10001), "unclear"}, {typed(10002, "已转移35人", 10200), "unclear"},
 		{typed(10002, "明天几点开会", 10100), ""}, {typed(10002, "明天几点开会", 10003), ""},
 		{typed(10002, "帮帮我", 10100), "plea"}, {typed(10002, "3人联系不上", 10003), "plea"}, {typed(10002, "被困0人", 10100), ""},
+		{typed(10002, "急需饮用水50箱", 10100), "unclear"}, {typed(10002, "无伤亡，库尾村路断，需发电机两台", 10200), "unclear"},
+		{typed(10002, "需要帐篷", 10100), "unclear"}, {typed(10002, "需要帐篷", 10003), ""}, {typed(10001, "急需帐篷", 10100), ""},
+		{typed(10002, "急需饮用水，老人快不行了", 10100), "plea"},
 		{typed(10001, "有人被困，速去", 10100), ""}, {typed(10001, "有人被困，速去", 10003), ""}, {typed(10001, "换班", 10200), ""},
 	} {
 		if got := s.markOf(s.propose(command.MessagePost, c.m)); got != c.want {
 			t.Errorf("%s from %s to %s: %q, want %q", c.m.Text, c.m.From, c.m.To, got, c.want)
+		}
+	}
+}
+
+func TestThePreviousReleaseGetsOnlyVerdictsThatItKnows(t *testing.T) {
+	s := withDesks(t)
+	for text, want := range map[string]state.TextVerdict{"急需帐篷": state.VerdictDistress, "缺帐篷": state.VerdictUnclear} {
+		for _, byGateway := range []state.TextVerdict{"", state.VerdictRequest} {
+			m := typed(10002, text, 10200)
+			m.Verdict = byGateway
+			cmd := apply.WithVerdictsOf04(s.command(command.MessagePost, m))
+			s.apply(cmd)
+			if got := must[state.Message](t)(s.view().Message(cmd.ID)); got.Verdict != want || !got.WaitsForReader() {
+				t.Errorf("%s, judged %q by a gateway: %+v", text, byGateway, got)
+			}
 		}
 	}
 }
