@@ -48,6 +48,8 @@ type Report struct {
 	Arrived  Millis      `json:"arrived,omitempty"`   // at the site above
 	// Former are the sites that it or an earlier report went to before this site got a new parent.
 	Former []fusion.Site `json:"-" cbor:"former,omitempty"`
+	// Sources are the threads from further down that an incoming report rests on.
+	Sources []ReportSource `json:"-" cbor:"sources,omitempty"`
 
 	Receipt  *ReportReceipt `json:"receipt,omitempty"`  // who has taken it over
 	Exercise string         `json:"exercise,omitempty"` // the exercise's name; empty: it is real

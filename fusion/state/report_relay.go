@@ -90,6 +90,14 @@ type ReportOp struct {
 	Issue  int         `cbor:"9,keyasint"`
 	Late   bool        `cbor:"10,keyasint,omitempty"`
 	ToName string      `cbor:"11,keyasint,omitempty"`
+	// Sources are the threads of sites below that it rests on, since cluster version 12.
+	Sources []ReportSource `cbor:"12,keyasint,omitempty"`
+}
+
+// ReportSource names a site's series of reports about one incident.
+type ReportSource struct {
+	Site   fusion.Site `cbor:"1,keyasint"`
+	Thread fusion.ID   `cbor:"2,keyasint"`
 }
 
 // BriefOp is a report's title and figures. The op's own ID is that of the report, which saves 16 octets.

@@ -2,6 +2,7 @@ package tree_test
 
 import (
 	"crypto/ed25519"
+	"slices"
 	"testing"
 	"time"
 
@@ -80,6 +81,54 @@ func TestAReportFollowsItsSiteToANewParent(t *testing.T) {
 	p.run(10 * time.Second)
 	if r, err := s.State().Report(unread); err != nil || r.To != county || r.State != state.ReportArrived {
 		t.Errorf("after moving back, it is %s at site %d: %v", r.State, r.To, err)
+	}
+}
+
+// reportOn signs a site's next report about the incident of a report that it has.
+func (p *province) reportOn(at fusion.Site, earlier fusion.ID) {
+	s := p.Sites[at]
+	r, _ := s.State().Report(earlier)
+	id := s.Do(command.ReportDraft, state.ReportDrafting{Incident: r.Incident, Form: r.Form})
+	draft, _ := s.State().Report(id)
+	s.Do(command.ReportSign, state.ReportSigning{ID: id, Revision: draft.Revision})
+	p.run(time.Minute)
+}
+
+func TestAReportThatGoesRoundADeadCountyMakesOneIncident(t *testing.T) {
+	for _, countyFirst := range []bool{false, true} {
+		p := newProvince(t, 1, 1, 1)
+		const city, county, township = 2, 3, 4
+		p.Sites[township].Enrol(p.Sites[city])
+		p.run(time.Minute)
+		var first fusion.ID
+		if countyFirst {
+			first = p.report(township)
+			p.run(time.Minute)
+			p.reportOn(county, first)
+		}
+		neighbours := p.Sites[county].Isolate()
+		p.run(5 * time.Minute)
+		if countyFirst {
+			p.reportOn(township, first)
+		} else {
+			first = p.report(township)
+			p.run(time.Minute)
+		}
+		for _, other := range neighbours {
+			p.Sites[county].Connect(other)
+		}
+		p.run(5 * time.Minute)
+		p.reportOn(county, first)
+		open, err := p.Sites[city].State().OpenIncidents()
+		if err != nil || len(open) != 1 {
+			t.Fatalf("county first %t: the city has %d incidents: %v", countyFirst, len(open), err)
+		}
+		reports, _ := p.Sites[city].State().Reports(open[0].ID)
+		for _, from := range []fusion.Site{county, township} {
+			if !slices.ContainsFunc(reports, func(r state.Report) bool { return r.Site == from }) {
+				t.Errorf("county first %t: the incident has no report of site %d", countyFirst, from)
+			}
+		}
 	}
 }
 

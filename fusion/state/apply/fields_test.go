@@ -26,6 +26,7 @@ const releasedFields = "testdata/released-fields.txt"
 // older site holds such an op back, so the sender must do without it there, or be able to wait. A name is the
 // op's type number, followed by the CBOR keys that lead to the field, such as "op 6 14".
 var opFieldsSince = map[string]uint32{
+	"op 26 12":     state.ClusterVersion, // not sent to release 0.4: see sourcesOf
 	"op 27 8":      state.ClusterVersion,
 	"op 155":       state.ClusterVersion,
 	"op 145 4":     state.ClusterVersion,

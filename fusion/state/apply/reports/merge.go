@@ -83,8 +83,8 @@ func backdateIncident(c *apply.Change, ch *state.ReportChain, began state.Millis
 // moveReport moves a report, and its sender's later ones, to another incident. It emits no event, since
 // hundreds of forms wouldn't fit one command: clients read the reports again when the chain changes.
 func moveReport(c *apply.Change, r state.Report, into state.ReportChain) {
-	if r.Incoming && kv.IDAt(c, reportThreadKey(r)) == r.Incident {
-		c.Set(reportThreadKey(r), into.Incident[:])
+	for _, k := range threadKeysOf(c, r) {
+		c.Set(k, into.Incident[:])
 	}
 	c.Delete(reportIncidentKey(r))
 	r.Incident = into.Incident

@@ -65,7 +65,8 @@ func sendReport(c *apply.Change, r state.Report) {
 	}
 	c.Send(ledger.Letter{Op: o, About: about, Stays: true},
 		state.ReportOp{Report: r.ID, Thread: r.Thread, Stage: r.Stage, Number: r.Number,
-			Form: r.Form, Editor: r.Editor, Signer: r.Signer, Signed: r.Signed, Issue: r.Issue, Late: r.Late, ToName: r.ToName},
+			Form: r.Form, Editor: r.Editor, Signer: r.Signer, Signed: r.Signed, Issue: r.Issue, Late: r.Late,
+			ToName: r.ToName, Sources: sourcesOf(c, r)},
 		append([]fusion.Site{r.To}, r.Former...))
 }
 
@@ -136,6 +137,9 @@ func (noRemark) Encode(string) ([]byte, error) { return nil, report.ErrForm }
 func (noRemark) Decode([]byte) (string, error) { return "", report.ErrForm }
 
 func takeReport(c *apply.Change, x state.ReportOp, o *op.Op, _ uint64) error {
+	if len(x.Sources) > 0 && !state.IsUpgraded(c) {
+		return state.ErrNeedsUpgrade
+	}
 	if err := cmp.Or(state.CheckLabel("editor", x.Editor), state.CheckLabel("signer", x.Signer),
 		state.CheckLabel("recipient", x.ToName)); err != nil {
 		return err
@@ -143,9 +147,14 @@ func takeReport(c *apply.Change, x state.ReportOp, o *op.Op, _ uint64) error {
 	if x.Report.IsZero() || min(x.Number, x.Issue) < 0 || x.Signed < 0 || x.Signed > state.MaxReportTime {
 		return refuse.Bad("bad_payload", "a report has an ID, a time and no negative number")
 	}
-	return takeSiteReport(c, state.Report{ID: x.Report, Thread: x.Thread, Stage: x.Stage, Number: x.Number,
+	err := takeSiteReport(c, state.Report{ID: x.Report, Thread: x.Thread, Stage: x.Stage, Number: x.Number,
 		Form: x.Form, Editor: x.Editor,
-		Signer: x.Signer, Signed: x.Signed, Issue: x.Issue, Late: x.Late, ToName: x.ToName}, o)
+		Signer: x.Signer, Signed: x.Signed, Issue: x.Issue, Late: x.Late, ToName: x.ToName,
+		Sources: sourcesBelow(c, x.Sources, o.Origin)}, o)
+	if err == nil {
+		joinSources(c, x.Report)
+	}
+	return err
 }
 
 // takeSiteReport stores a report or its brief, which may come in either order. Any enrolled site may report:

@@ -68,9 +68,7 @@ func dropReport(c *apply.Change, r state.Report) {
 	unindexCoded(c, r)
 	c.Delete(state.ReportKey(r.ID), reportIncidentKey(r), reportUnitKey(r), reportWaitingKey(r),
 		state.UnarrivedKey().ID(r.ID))
-	if r.Incoming && kv.IDAt(c, reportThreadKey(r)) == r.Incident {
-		c.Delete(reportThreadKey(r))
-	}
+	c.Delete(threadKeysOf(c, r)...)
 	c.LeaveTombstone(r.ID)
 	c.EmitDeleted("report", r.ID.String())
 }
