@@ -70,6 +70,8 @@ func (s *situationRoutes) subject() subject {
 				guard:   screenLink, limit: offerLimit,
 				summary: "Watch a video of the situation's `pictures` by WebRTC, without sound. It ends when the " +
 					"connection is closed, the link ends, or the source leaves the list."},
+			{pattern: "GET /situation/table", handler: answer(s.getSituationSheet),
+				summary: "The leader's table of a situation screen, for a user who may read all reports."},
 			{pattern: "GET /situation/links", handler: listOf(s, (*state.View).SituationLinks, nil, nil),
 				right:   identity.AdminUsers,
 				summary: "The links of situation screens, the newest first, and some that have ended."},
@@ -132,6 +134,14 @@ func (c *screenAnswer[T]) get(s *situationRoutes, gather func() (T, error)) (non
 
 func (s *situationRoutes) getSituation(r *http.Request) (wire.Situation, error) {
 	return s.situationFor(linkHash(r))
+}
+
+func (s *situationRoutes) getSituationSheet(r *http.Request) (wire.SituationSheet, error) {
+	if err := actorOf(r).NeedSeesAll(); err != nil {
+		return wire.SituationSheet{}, err
+	}
+	x, err := s.gatherSituation()
+	return wire.SituationSheet{Site: x.Site, Time: x.Time, Sites: x.Sites, Table: x.Table}, err
 }
 
 // situationFor gives as much of the situation as a link allows.

@@ -1,6 +1,8 @@
 package api_test
 
 import (
+	"encoding/json"
+	"net/http"
 	"reflect"
 	"slices"
 	"strings"
@@ -9,6 +11,7 @@ import (
 	"github.com/guantong-net/guantong/clients/internal/apitest"
 	"github.com/guantong-net/guantong/clients/sdk"
 	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
@@ -85,6 +88,31 @@ func TestTheScreenCountsEachIncidentOnceAndExercisesApart(t *testing.T) {
 	}
 	if !slices.Equal(due, []string{"phone", "unsigned"}) {
 		t.Errorf("%+v", itemsOfKind(got, "deadline"))
+	}
+}
+
+func TestADispatcherGetsTheScreensTableForPaper(t *testing.T) {
+	t.Parallel()
+	h, dora := dutyHouse(t)
+	alice := login(t, h, "alice")
+	must[state.Alert](t)(alice.Raise(t.Context(), sdk.NewID(), wire.AlertRequest{Text: "门牌 78 号"}))
+	must[state.Message](t)(login(t, h, "bob").Send(t.Context(), sdk.NewID(),
+		sdk.Message{To: []fusion.Number{dutyPosition}, Text: "急需饮用水50箱"}))
+	var sheet wire.SituationSheet
+	_, text := bearerRequest(t, h, "GET", "/situation/table", dora.Token(), "")
+	if err := json.Unmarshal([]byte(text), &sheet); err != nil {
+		t.Fatal(err)
+	}
+	screen := plainScreen(t, h)
+	if total := sheet.Table.Total; total.Figures["calls"].Count != 1 || total.Untaken != 1 ||
+		!reflect.DeepEqual(sheet.Table, screen.Table) {
+		t.Errorf("on paper %+v, on the screen %+v", sheet.Table, screen.Table)
+	}
+	if q := screen.Queue; q.Total != 2 || q.Items[1].Lead.Kind != "text" {
+		t.Errorf("the request for water: %+v", q)
+	}
+	if code, text := bearerRequest(t, h, "GET", "/situation/table", alice.Token(), ""); code != http.StatusForbidden {
+		t.Errorf("a field member gets %d %s", code, text)
 	}
 }
 

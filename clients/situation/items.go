@@ -42,7 +42,10 @@ type collector struct {
 	view   *state.View
 	out    *wire.Situation
 	reader *delivery.Reader
+	self   fusion.Site
+	tree   []wire.NetworkSite // all sites, depth first
 	far    []wire.NetworkSite // see surveyFarSites
+	tolls  []incidentToll
 
 	statuses map[fusion.Number]state.PersonStatus // see readStatuses
 }
@@ -55,7 +58,7 @@ func Gather(v *state.View, live Live, out *wire.Situation) error {
 	}
 	out.Site, out.Exercise = site.Name, site.Exercise
 	out.Items, out.Counts = []wire.SituationItem{}, map[string]int{}
-	g := &collector{Live: live, view: v, out: out, reader: delivery.NewReader(v, live.Reach)}
+	g := &collector{Live: live, view: v, out: out, self: site.Number, reader: delivery.NewReader(v, live.Reach)}
 	g.reader.Names = maxNames
 	if err := cmp.Or(g.surveyFarSites(), g.readStatuses(out.Time)); err != nil {
 		return err
@@ -68,7 +71,7 @@ func Gather(v *state.View, live Live, out *wire.Situation) error {
 	g.add("duty_phone", LostDutyPhones(v, live.Reach.Presence))
 	for _, part := range []func() error{g.waiting, g.incidents, g.orders, g.calls,
 		g.reports, g.warnings, g.steps, g.requests, g.unsigned, g.unopened, g.people, g.talks,
-		g.warningLevels, g.moved, g.responseLevels, g.pictures} {
+		g.warningLevels, g.leadersTable, g.responseLevels, g.pictures} {
 		if err := part(); err != nil {
 			return err
 		}
@@ -161,7 +164,7 @@ func (g *collector) incidents() error {
 		if x.Level != 0 {
 			item.State = strconv.Itoa(int(x.Level))
 		}
-		figures, err := g.countFigures(x)
+		figures, err := g.noteToll(x)
 		if err != nil {
 			return err
 		}

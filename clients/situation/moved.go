@@ -7,32 +7,64 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion/duty/toll"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/warning"
 )
 
 // movedFor is how long a warning's answers count after its last message, since people don't return at its lifting.
 const movedFor = state.Millis(3 * 24 * 3600_000)
 
-// moved completes the totals by the answers to warnings. It runs after the incidents are counted.
-func (g *collector) moved() error {
-	notices, err := g.recentWarnings()
-	if err != nil {
-		return err
-	}
-	count := func(totals *wire.SituationTotals, exercise string) error {
-		isOther := func(n state.Notice) bool { return n.Exercise != exercise }
-		moved, err := toll.MovedByAnswers(g.view, slices.DeleteFunc(slices.Clone(notices), isOther))
-		if moved > totals.Figures["moved"] { // reports and answers count the same people
-			if totals.Figures == nil {
-				totals.Figures = make(map[string]int)
-			}
-			totals.Figures["moved"], totals.MovedByAnswers = moved, true
+// addAnswers completes the moved people by the answers to warnings, after the incidents are added. Reports, and the
+// answers to each warning, count the same people, so only the largest sum counts.
+func (t *table) addAnswers(v *state.View, notices []state.Notice) error {
+	whole := t.reported[toll.Moved]
+	for _, n := range notices {
+		answers, err := v.MovedAnswers(n)
+		if err != nil {
+			return err
 		}
-		return err
+		byRow := map[*wire.SituationRow]state.MovedAnswers{}
+		for _, a := range answers {
+			if row := t.row(a.Site); row != t.own || !coversOtherRows(a) {
+				byRow[row] = append(byRow[row], a)
+			}
+		}
+		for row, part := range byRow {
+			row.Figures[toll.Moved] = larger(row.Figures[toll.Moved], sumOf(part))
+		}
+		whole = larger(whole, sumOf(answers))
 	}
-	if err := count(&g.out.Totals, ""); err != nil || g.out.Exercise == "" {
-		return err
+	t.addRest(toll.Moved, whole)
+	return nil
+}
+
+// coversOtherRows reports whether an answer at this site may include what the sites below have counted.
+func coversOtherRows(a state.MovedAnswer) bool {
+	return a.Answers.Moved.Whole && a.Division.Level() < warning.Village
+}
+
+// addRest gives this site's own row the people whom a figure for the whole area has beyond all rows.
+func (t *table) addRest(key string, whole wire.SituationFigure) {
+	own, isKnown := t.own.Figures[key]
+	for _, row := range t.rows {
+		x, has := row.Figures[key]
+		whole.Count, isKnown = whole.Count-x.Count, isKnown || has
 	}
-	return count(&g.out.ExerciseTotals, g.out.Exercise)
+	if whole.Count > own.Count || (!isKnown && whole.At != 0) {
+		t.own.Figures[key] = whole
+	}
+}
+
+func sumOf(answers state.MovedAnswers) wire.SituationFigure {
+	people, at := answers.Sum()
+	return wire.SituationFigure{Count: people, At: at}
+}
+
+// larger returns the later of two equal figures.
+func larger(a, b wire.SituationFigure) wire.SituationFigure {
+	if cmp.Or(cmp.Compare(a.Count, b.Count), cmp.Compare(a.At, b.At)) < 0 {
+		return b
+	}
+	return a
 }
 
 // recentWarnings lists the last message of each warning, which has the answers to all its messages.

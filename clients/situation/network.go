@@ -18,7 +18,8 @@ func (g *collector) surveyFarSites() error {
 		neighbours.Add(x.Site)
 	}
 	n, err := network.Survey(g.view, g.Sites)
-	g.far = slices.DeleteFunc(n.Sites, func(x wire.NetworkSite) bool {
+	g.tree = n.Sites
+	g.far = slices.DeleteFunc(slices.Clone(n.Sites), func(x wire.NetworkSite) bool {
 		return x.State == "here" || neighbours.Has(x.Site)
 	})
 	return err

@@ -30,6 +30,8 @@ type Situation struct {
 	// Warnings and Responses are those in force: real ones first, and among them the gravest.
 	Warnings  []SituationWarning  `json:"warnings,omitempty"`
 	Responses []SituationResponse `json:"responses,omitempty"` // the response levels in force
+	// Table is the leader's table. A node of an earlier release has none.
+	Table SituationTable `json:"table,omitzero"`
 	// Totals is absent while there are no real figures. ExerciseTotals has those of exercises.
 	Totals         SituationTotals `json:"totals,omitzero"`
 	ExerciseTotals SituationTotals `json:"exercise_totals,omitzero"` // the same for the exercise's incidents
@@ -79,7 +81,7 @@ type SituationTotals struct {
 	Figures   map[string]int `json:"figures"`
 	Incidents int            `json:"incidents"` // those that have figures
 	Unsigned  int            `json:"unsigned"`  // those with a figure from a draft, or from a report that nobody has taken over
-	// MovedByAnswers says that moved is the sum of a recent warning's answers, since that exceeds the reports'.
+	// MovedByAnswers says that the answers to a recent warning have raised moved above the sum of the reports.
 	MovedByAnswers bool `json:"moved_by_answers,omitempty"`
 }
 

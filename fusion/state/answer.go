@@ -3,6 +3,7 @@ package state
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"maps"
 	"slices"
 	"strconv"
@@ -211,25 +212,28 @@ type PlaceAnswers struct {
 // AnswerSums adds up the answers to a notice. It reads the warning's other messages too: a site that is cut off
 // has answered only an earlier one.
 func (v *View) AnswerSums(n Notice) (AnswerSums, error) {
-	return kv.Ask(v.r, func(r kv.Source) AnswerSums {
-		people := make(map[string]AnswerRow)
-		for _, m := range slices.Backward(MessagesOf(r, n)) {
-			prefix := ListKey(m.ID, AnswerTag)
-			kv.Each(r, prefix, nil, kv.Ascending, func(k kv.Key, row AnswerRow) bool {
-				person := string(k[len(prefix):])
-				row.Answers, row.Merged = row.Answers.With(people[person].Answers), row.Merged || people[person].Merged
-				people[person] = row
-				return true
-			})
-		}
-		return sumAnswers(people)
-	})
+	return kv.Ask(v.r, func(r kv.Source) AnswerSums { return sumAnswers(maps.Values(answerRows(r, n))) })
+}
+
+// answerRows returns each person's latest answers, by their site and unit.
+func answerRows(r kv.Source, n Notice) map[string]AnswerRow {
+	people := make(map[string]AnswerRow)
+	for _, m := range slices.Backward(MessagesOf(r, n)) {
+		prefix := ListKey(m.ID, AnswerTag)
+		kv.Each(r, prefix, nil, kv.Ascending, func(k kv.Key, row AnswerRow) bool {
+			person := string(k[len(prefix):])
+			row.Answers, row.Merged = row.Answers.With(people[person].Answers), row.Merged || people[person].Merged
+			people[person] = row
+			return true
+		})
+	}
+	return people
 }
 
 // sumAnswers adds up from the villages. A number for a whole division counts if it exceeds the sum of the parts.
-func sumAnswers(people map[string]AnswerRow) (out AnswerSums) {
+func sumAnswers(people iter.Seq[AnswerRow]) (out AnswerSums) {
 	sums, whole := make(map[warning.Division]AnswerSum), make(map[warning.Division]int)
-	for _, p := range people {
+	for p := range people {
 		if p.Merged {
 			continue
 		}

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, onUnmounted, ref, shallowRef, watch } from 'vue'
 import { useDuty } from '../duty/store'
+import TableDialog from '../situation/TableDialog.vue'
 import EmptyPanel from '../ui/EmptyPanel.vue'
 import type { Incident } from '../wire/types'
 import { attempt } from '../ui/fault'
@@ -19,6 +20,7 @@ const reports = useReports()
 const duty = useDuty()
 const unarrived = useUnarrived()
 const writing = ref(false)
+const showingTable = ref(false)
 const past = shallowRef<Incident[]>()
 const PAST = 200
 const rows = computed(() => reports.active.map((c) => ({ c, due: dueOf(c), pending: unarrived.of(c.incident) })))
@@ -44,6 +46,7 @@ onUnmounted(() => { reports.reviewing = undefined })
     <aside class="panel col">
       <div class="row">
         <h2 class="grow">{{ $t('reports.title') }}</h2>
+        <button data-testid="table-open" @click="showingTable = true">{{ $t('situation.table.open') }}</button>
         <button v-if="duty.writes" data-testid="report-new" @click="writing = true">{{ $t('reports.new') }}</button>
       </div>
       <div class="scroll col list">
@@ -73,6 +76,7 @@ onUnmounted(() => { reports.reviewing = undefined })
     <ChainPanel v-if="reports.shown" :key="reports.shown.incident.id" :of="reports.shown" />
     <EmptyPanel v-else class="panel" icon="report">{{ $t(reports.chosen ? 'ui.loading' : 'reports.how') }}</EmptyPanel>
     <ReportEditor v-if="writing" @close="writing = false" />
+    <TableDialog v-if="showingTable" @close="showingTable = false" />
   </div>
 </template>
 

@@ -17,6 +17,7 @@ export const zh: Words = {
   detail: {
     river: '河流、水库', water_level: '水位', loss: '直接经济损失', rainfall: '雨量', wind: '风力风向', volume: '方量', magnitude: '震级', burnt_area: '过火面积', forces: '扑救力量',
     company: '事发单位', cause: '初步原因', vehicles: '涉事车辆', underground: '当班下井人数', substance: '危化品及数量', disease: '病种或症状', cases: '发病人数', crowd: '涉及人数',
+    to_move: '应转移人数',
   },
 }
 
@@ -44,5 +45,6 @@ export const en: Words = {
     river: 'River, reservoir', water_level: 'Water level', loss: 'Direct loss', rainfall: 'Rainfall', wind: 'Wind', volume: 'Volume', magnitude: 'Magnitude',
     burnt_area: 'Burnt area', forces: 'Firefighters', company: 'Company', cause: 'Likely cause', vehicles: 'Vehicles', underground: 'People underground',
     substance: 'Substance, amount', disease: 'Disease', cases: 'Cases', crowd: 'People involved',
+    to_move: 'People to evacuate',
   },
 }

@@ -3,14 +3,12 @@ import { computed } from 'vue'
 import { sumWords } from '../answers/sums'
 import { marked } from '../plans/marked'
 import type { Situation } from '../wire/types'
-import { FIGURES } from './words'
 
-/** The gravest warning, the response level, and the totals. An exercise's totals yield to real ones. */
+/** The gravest warning and the response level. The slot stands beside them. */
 const props = defineProps<{ news: Situation }>()
 const warning = computed(() => props.news.warnings?.[0])
 const response = computed(() => props.news.responses?.[0])
-const totals = computed(() => [props.news.totals, props.news.exercise_totals].find((t) => t?.figures))
-/** The moved people are among the totals. */
+/** The moved people are in the table. */
 const answers = computed(() => warning.value?.answers && sumWords({ ...warning.value.answers, moved: 0 }))
 /** 某市气象台发布台风红色预警 becomes 台风红色预警. */
 const withoutIssuer = (title: string) => /发布(.+色预警.*)/.exec(title)?.[1] ?? title
@@ -27,8 +25,8 @@ const responseColours = ['unknown', 'red', 'orange', 'yellow', 'blue']
           <template v-if="news.warnings!.length > 1">
             · {{ $t('situation.more_warnings', news.warnings!.length - 1) }}
           </template>
+          <template v-if="answers"> · <span data-testid="level-answers">{{ answers }}</span></template>
         </small>
-        <small v-if="answers" data-testid="level-answers">{{ answers }}</small>
       </template>
       <template v-else>{{ $t('situation.no_warning') }}</template>
     </section>
@@ -41,36 +39,18 @@ const responseColours = ['unknown', 'red', 'orange', 'yellow', 'blue']
       </template>
       <template v-else>{{ $t('situation.no_response') }}</template>
     </section>
-    <section class="totals" data-testid="totals">
-      <div v-for="key in FIGURES" :key="key">
-        <b :data-testid="`total-${key}`">{{ totals?.figures[key] ?? '–' }}</b>
-        {{ $t(`reports.form.count.${key}`) }}
-      </div>
-      <small v-if="totals">
-        <span v-if="news.exercise" class="warn">
-          {{ $t(totals === news.totals ? 'exercise.real' : 'exercise.tag') }}
-        </span>
-        <span v-if="totals.incidents">{{ $t('situation.from_reports', totals.incidents) }}</span>
-        <span v-if="totals.moved_by_answers">{{ $t('situation.from_answers') }}</span>
-        <span v-if="totals.unsigned" class="warn">{{ $t('situation.unsigned_figures') }}</span>
-      </small>
-      <small v-else>{{ $t('situation.no_reports') }}</small>
-    </section>
+    <slot />
   </div>
 </template>
 
 <style scoped>
-.band { grid-column: 1 / -1; display: flex; gap: inherit; min-height: 3.5rem; }
+.band { grid-area: band; display: flex; gap: inherit; min-height: 3rem; }
 section {
   display: grid; align-content: center; padding: .2rem .7rem; border-radius: .3rem;
   background: var(--panel); color: var(--dim); line-height: 1.2;
 }
 /* An official colour is only a mark, since red rows are lives at risk. */
 .warning, .response { border-left: .6rem solid var(--tint, transparent); }
-.warning { width: 21rem; } .response { min-width: 9rem; max-width: 14rem; } b { font-size: 1.6rem; color: var(--text); }
-.totals { flex: 1; display: flex; align-items: center; justify-content: space-around; text-align: center; }
-.totals b, .totals span { display: block; }
-.totals:lang(en) > div > span { font-size: .8rem; }
-.totals b { font-size: 2rem; line-height: 1; }
-.totals small { font-size: .7rem; }
+.warning { flex: 1; } .response { max-width: 10rem; }
+b { font-size: 1.35rem; color: var(--text); } small { font-size: .75rem; }
 </style>

@@ -25,9 +25,9 @@ const list = computed(() => fit(part, room))
 
 <style scoped>
 section { min-height: 0; overflow: hidden; padding: .35rem .6rem; border-radius: .3rem; background: var(--panel); }
-h2 { font-size: .85rem; color: var(--dim); font-weight: 500; }
+h2 { font-size: .85em; color: var(--dim); font-weight: 500; }
 ul { margin: 0; padding: 0; list-style: none; }
-li { margin-top: .25rem; line-height: 1.25; word-break: keep-all; overflow-wrap: anywhere; }
+li { margin-top: .2em; line-height: 1.25; word-break: keep-all; overflow-wrap: anywhere; }
 b { white-space: nowrap; }
 small { display: inline-block; color: var(--dim); }
 .drill { background: var(--drill); color: var(--drill-ink); padding: 0 .3rem; }

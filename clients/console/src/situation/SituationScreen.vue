@@ -6,14 +6,22 @@ import MatterHead from '../queue/MatterHead.vue'
 import { clock, day, now } from '../ui/time'
 import { arrange } from './board'
 import { follow, secretOf } from './feed'
+import LeaderTable from './LeaderTable.vue'
 import LevelBand from './LevelBand.vue'
 import ScreenPicture from './pictures/ScreenPicture.vue'
 import { fit, useRoom } from './room'
 import ScreenMap from './ScreenMap.vue'
 import SituationList from './SituationList.vue'
+import { pageOf } from './table'
+import TableSheet from './TableSheet.vue'
 
 /** After this time without news the screen says that it has stopped. */
 const FROZEN_MS = 8000
+/** The table has large letters up to FEW_ROWS, and leaves room below it up to SOME_ROWS. */
+const FEW_ROWS = 5
+const SOME_ROWS = 11
+/** A table with more rows than fit turns its pages. */
+const PAGE_MS = 12000
 
 /**
  * `news`: the latest situation. `heard`: when it arrived. `dark`: why the screen's link is invalid, if it is.
@@ -29,6 +37,10 @@ const board = computed(() => news.value && arrange(news.value, room))
 const urgent = computed(() => board.value && fit(board.value.urgent, room.urgent))
 /** Reading `second` only makes this recompute every second. */
 const frozen = computed(() => second.value > 0 && performance.now() - feed.heard.value > FROZEN_MS)
+const sheet = computed(() => news.value?.table && { ...news.value, table: news.value.table })
+const rows = computed(() => sheet.value?.table.rows ?? [])
+const page = computed(() => pageOf(rows.value, room.table, Math.floor((news.value?.time ?? 0) / PAGE_MS)))
+const pictured = computed(() => !!news.value?.places || !!news.value?.pictures?.length)
 const deployed = computed(() => activities.filter((a) => a !== 'standby' && news.value?.activities?.[a]))
 const newsAt = computed(() => (news.value ? clock(news.value.time) : ''))
 </script>
@@ -38,7 +50,7 @@ const newsAt = computed(() => (news.value ? clock(news.value.time) : ''))
     <h1>{{ $t(`situation.dark.${feed.dark.value}`) }}</h1>
     <p>{{ $t('situation.dark_help') }}</p>
   </div>
-  <div v-else ref="screen" class="screen" :class="{ frozen, exercise: news?.exercise }">
+  <div v-else ref="screen" class="screen noprint" :class="{ frozen, exercise: news?.exercise }">
     <header :class="frozen ? 'stopped' : board?.level">
       <div class="site">
         <SiteEmblem />
@@ -58,40 +70,48 @@ const newsAt = computed(() => (news.value ? clock(news.value.time) : ''))
     <p v-if="news?.real_warnings" class="real-warnings" role="alert" data-testid="exercise-real">
       {{ $t('exercise.real_now', { what: news.real_warnings.join('；') }) }}
     </p>
-    <main v-if="board && urgent && news" :class="{ pictured: news.places || news.pictures?.length }">
-      <LevelBand :news="news" />
-      <aside>
-        <SituationList name="links" :heading="$t('links.title')" :part="board.links" :room="room.links" />
-        <SituationList
-          name="away" :heading="$t('situation.away')" :none="$t('situation.none_away')" :part="board.away" :room="room.away"
-        />
+    <main v-if="board && urgent && news" :class="{ pictured, long: rows.length > SOME_ROWS }">
+      <LevelBand :news="news">
         <SituationList
           name="talking" :heading="$t('situation.talking')" :none="$t('situation.none_talking')" :part="board.talking"
           :room="room.talking"
         />
-      </aside>
-      <div v-if="news.places || news.pictures?.length" class="middle">
+      </LevelBand>
+      <section v-if="sheet" data-part="table" data-testid="table" :class="{ few: rows.length <= FEW_ROWS }">
+        <LeaderTable :sheet="sheet" :rows="page.rows">
+          <template v-if="news.exercise" #corner>
+            <b v-if="sheet.table.exercise" class="drill">{{ $t('exercise.tag') }}</b>
+            <b v-else class="warn">{{ $t('exercise.real') }}</b>
+          </template>
+          <b v-if="page.pages > 1" class="page-number">
+            {{ $t('situation.table.page', { page: page.page, pages: page.pages }) }}
+          </b>
+        </LeaderTable>
+      </section>
+      <div v-if="pictured" class="middle">
         <ScreenMap v-if="news.places" :warnings="news.warnings" />
         <div v-if="news.pictures?.length" class="pictures">
           <div v-for="source in news.pictures" :key="source.id"><ScreenPicture :source="source" /></div>
         </div>
       </div>
-      <div class="matters">
-        <section class="urgent" data-part="urgent" data-testid="urgent" :aria-label="$t('queue.title')">
-          <article v-for="m in urgent.shown" :key="m.id" data-testid="matter" :data-matter="m.id" :data-tone="m.tone">
-            <MatterHead :matter="m" open />
-          </article>
-          <p v-if="urgent.more" class="more" data-testid="urgent-more">{{ $t('queue.rest', { n: urgent.more }) }}</p>
-          <div v-if="!urgent.shown.length" class="calm"><b>✓</b><h2>{{ $t('situation.no_urgent') }}</h2></div>
-        </section>
+      <section class="urgent" data-part="urgent" data-testid="urgent" :aria-label="$t('queue.title')">
+        <article v-for="m in urgent.shown" :key="m.id" data-testid="matter" :data-matter="m.id" :data-tone="m.tone">
+          <MatterHead :matter="m" open />
+        </article>
+        <p v-if="urgent.more" class="more" data-testid="urgent-more">{{ $t('queue.rest', { n: urgent.more }) }}</p>
+        <div v-if="!urgent.shown.length" class="calm"><b>✓</b><h2>{{ $t('situation.no_urgent') }}</h2></div>
+      </section>
+      <aside>
         <SituationList name="incidents" :heading="$t('situation.incidents')" :part="board.incidents" :room="room.incidents" />
+        <SituationList name="away" :heading="$t('situation.away')" :part="board.away" :room="room.away" />
         <p v-if="deployed.length" class="deployed" data-testid="deployed">
           <span v-for="a in deployed" :key="a">{{ $t(`people.activity.${a}`) }} <b>{{ news.activities?.[a] }}</b></span>
         </p>
-      </div>
+      </aside>
     </main>
     <p v-else class="calm">{{ $t('situation.loading') }}</p>
   </div>
+  <TableSheet v-if="sheet" class="paper" :sheet="sheet" />
 </template>
 
 <style scoped>
@@ -119,12 +139,35 @@ time small { font-size: .75rem; color: var(--dim); }
 .stopped h1 { font-size: 1.5rem; text-align: center; white-space: normal; max-width: 27rem; }
 .frozen main { opacity: .45; }
 main {
-  flex: 1; min-height: 0; display: grid; grid-template: auto minmax(0, 1fr) / 20rem minmax(0, 1fr); gap: .4rem;
-  padding: .5rem .7rem;
+  flex: 1; min-height: 0; display: grid; gap: .4rem; padding: .5rem .7rem;
+  grid-template: 'band urgent' auto 'table urgent' auto 'lists urgent' minmax(0, 1fr) / minmax(0, 1fr) 21rem;
 }
-.pictured { grid-template-columns: 14rem minmax(0, 1fr) 22rem; }
-aside, .middle, .matters, .urgent { display: flex; flex-direction: column; gap: .4rem; min-width: 0; overflow: hidden; }
-.urgent { flex: 1; gap: .2rem; }
+main.pictured {
+  grid-template-areas: 'band urgent' 'table urgent' 'middle urgent' 'middle lists';
+  grid-template-rows: auto auto minmax(0, 1fr) auto;
+}
+main.long {
+  grid-template-areas: 'band urgent' 'table urgent' 'table lists'; grid-template-rows: auto minmax(0, 1fr) auto;
+}
+main.long.pictured {
+  grid-template-areas: 'band urgent' 'table urgent' 'table middle' 'table lists';
+  grid-template-rows: auto minmax(0, 1fr) 7.5rem auto;
+}
+aside, .middle, .urgent { display: flex; flex-direction: column; gap: .4rem; min-width: 0; overflow: hidden; }
+aside { grid-area: lists; } .middle { grid-area: middle; } .urgent { grid-area: urgent; gap: .2rem; }
+aside { font-size: .8rem; }
+aside > * { flex: none; max-height: 7.4rem; } .pictured aside > section { max-height: 5.1rem; }
+/* Below the table, the lists stand side by side. */
+main:not(.pictured):not(.long) aside { flex-direction: row; font-size: .9rem; }
+main:not(.pictured):not(.long) aside > * { flex: 1; max-height: none; align-content: start; }
+.long .middle { flex-direction: row; } .long .pictures { flex: 1; height: auto; }
+[data-part=table] {
+  grid-area: table; overflow: hidden; padding: .25rem .4rem; border-radius: .3rem; background: var(--panel);
+  font-size: .72rem;
+}
+[data-part=table].few { font-size: .92rem; --age: block; --age-gap: 0; }
+.page-number { color: var(--text); white-space: nowrap; }
+@media screen { .paper { display: none; } }
 .pictures { display: flex; gap: inherit; height: 7rem; } .pictures > div { flex: 1; min-width: 0; position: relative; }
 .pictures:only-child { flex: 1; flex-direction: column; }
 article { flex: none; overflow: hidden; border-radius: .3rem; line-height: 1.25; }
@@ -137,10 +180,8 @@ article :deep(.head) { min-height: 0; }
   display: flex; flex-wrap: wrap; gap: 0 .6rem; margin: 0; padding: .35rem .6rem; border-radius: .3rem;
   background: var(--panel);
 }
-/* Faults get all the room that the other lists leave. */
-[data-part=away] { flex: 1; }
-[data-part=links] { flex: none; max-height: 55%; } [data-part=incidents] { flex: none; max-height: 30%; }
-[data-part=talking] { flex: none; height: 4.9rem; }
+/* Its size is fixed, so that nothing moves when somebody talks. */
+[data-part=talking] { flex: none; width: 9.5rem; contain: size; padding-block: .1rem; font-size: .7rem; }
 .dark { height: 100vh; display: grid; place-content: center; text-align: center; gap: 1rem; background: var(--film); color: var(--dim); }
 .dark p { font-size: 1.2rem; }
 </style>

@@ -1,17 +1,16 @@
 import { i18n } from '../i18n'
 import { dotted, kindName, rowOf, type Matter } from '../queue/matter'
 import type { Situation, SituationItem, SituationMatter } from '../wire/types'
-import { linkLines } from './links'
 import { fit } from './room'
+import { neighbourOf } from './table'
 import type { Line } from './words'
 import { detail, lineOf, title } from './words'
 
 /** The rows that the server has sent, in its order, and how many there are in all. */
 export interface Part<Row> { rows: Row[]; total: number }
-/** Each thing stands in one part. `incidents` and `away` have what the queue and the links don't. */
+/** Each thing stands in one part. `incidents` and `away` have what the queue and the table don't. */
 export interface Board {
   urgent: Part<Matter>
-  links: Part<Line>
   incidents: Part<Line>
   away: Part<Line>
   talking: Part<Line>
@@ -52,20 +51,19 @@ export function arrange(s: Situation, room = { urgent: Infinity, names: Infinity
   const { items: matters = [], total = 0, lives = 0 } = s.queue ?? {}
   // An incident's deadline is last in the queue, and mustn't take the incident out of sight.
   const inSight = fit({ rows: matters, total }, room.urgent).shown
+  const inTable = (s.table?.rows ?? []).flatMap((row) => neighbourOf(row, s.sites)?.site ?? [])
   const isShownElsewhere = (x: SituationItem) => (x.kind === 'incident' ? inSight : matters).some((m) => isAbout(x, m))
-    || (x.kind === 'link' && !!s.sites?.some(({ site }) => x.id.startsWith(`${site}/`)))
+    || (x.kind === 'link' && inTable.some((site) => x.id.startsWith(`${site}/`)))
   function part(has: (kind: Kind) => boolean): Part<Line> {
     const sent = s.items.filter((x) => has(x.kind))
     const rows = sent.filter((x) => !isShownElsewhere(x)).map((x) => lineOf(x, s))
     const all = Object.entries(s.counts).reduce((sum, [kind, n]) => sum + (has(kind as Kind) ? n : 0), 0)
     return { rows, total: rows.length + all - sent.length }
   }
-  const links = linkLines(s.sites ?? [])
   const isQuiet = !total && !s.real_warnings && !s.warnings?.length && !s.responses?.length
     && Object.keys(s.counts).every((kind) => kind === 'person' || kind === 'talk')
   return {
     urgent: { rows: matters.map((m) => matterRow(s, m, room.names)), total },
-    links: { rows: links, total: links.length },
     incidents: part((kind) => kind === 'incident'),
     away: part((kind) => ![...IN_QUEUE, 'incident', 'talk'].includes(kind)),
     talking: part((kind) => kind === 'talk'),

@@ -3,7 +3,7 @@ import { onUpdated, reactive, watch } from 'vue'
 import type { Part } from './board'
 
 /** The most rows in each part. Long texts leave room for fewer. */
-const ROWS = { urgent: 8, links: 8, incidents: 3, away: 8, talking: 2 }
+const ROWS = { table: 22, urgent: 8, incidents: 3, away: 8, talking: 2 }
 const FIRST_AND_COUNT = 2
 const FEW_NAMES = 3
 

@@ -37,7 +37,7 @@ function orderProgress(x: SituationItem): string {
   return x.count ? say('order_missing', { n: x.count, of: x.of }) : say('order_sites')
 }
 
-export const FIGURES = ['moved', 'trapped', 'injured', 'missing', 'dead'] as const
+const FIGURES = ['moved', 'trapped', 'injured', 'missing', 'dead'] as const
 const figuresOf = (x: SituationItem): string[] =>
   FIGURES.filter((key) => x.figures?.[key]).map((key) => `${t(`reports.form.count.${key}`)} ${x.figures![key]}`)
 

@@ -4109,6 +4109,7 @@ export interface Situation {
   activities?: Record<string, number>
   warnings?: SituationWarning[]
   responses?: SituationResponse[]
+  table?: SituationTable
   totals?: SituationTotals
   exercise_totals?: SituationTotals
   places?: boolean
@@ -4123,6 +4124,14 @@ export interface SituationAlert {
   lon: number
   taken: boolean
   exercise?: string
+}
+
+/** wire.SituationFigure */
+export interface SituationFigure {
+  count: number
+  at?: number
+  late?: boolean
+  at_least?: boolean
 }
 
 /** wire.SituationIncident */
@@ -4261,6 +4270,34 @@ export interface SituationResponse {
   exercise?: string
 }
 
+/** wire.SituationRow */
+export interface SituationRow {
+  site?: number
+  name?: string
+  state?:
+    | 'here'
+    | 'reachable'
+    | 'forwarded'
+    | 'one_way'
+    | 'cut_off'
+    | 'expelled'
+    | 'stalled'
+    | 'unknown'
+  cut_below?: number
+  delayed?: boolean
+  untaken?: number
+  unsigned?: boolean
+  figures: Record<string, SituationFigure>
+}
+
+/** wire.SituationSheet */
+export interface SituationSheet {
+  site: string
+  time: number
+  sites?: SiteState[]
+  table: SituationTable
+}
+
 /** wire.SituationSite */
 export interface SituationSite {
   site: number
@@ -4277,6 +4314,13 @@ export interface SituationSite {
   parent?: number
   lat: number
   lon: number
+}
+
+/** wire.SituationTable */
+export interface SituationTable {
+  exercise?: string
+  rows: SituationRow[]
+  total: SituationRow
 }
 
 /** wire.SituationTotals */
@@ -4675,7 +4719,7 @@ export interface Text {
 }
 
 /** state.TextVerdict */
-export type TextVerdict = 'understood' | 'unclear' | 'distress'
+export type TextVerdict = 'understood' | 'unclear' | 'request' | 'distress'
 
 /** wire.ThinItem */
 export interface ThinItem {

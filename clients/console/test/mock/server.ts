@@ -10,7 +10,7 @@ import * as data from './data.ts'
 import { answerTo, Refusal } from './live.ts'
 import { Live } from './live.ts'
 import { phones } from './phones.ts'
-import { situation } from './situation.ts'
+import { sheet, situation } from './situation.ts'
 
 /** The mock also passes on objects as a page has sent them, so their type isn't known. */
 type AnyEvent = Omit<Event, 'type' | 'data'> & { type: string; data?: unknown }
@@ -146,6 +146,7 @@ export class Mock {
     if (path === '/phones' || path === '/phones/session') {
       return phones(path, json(), req.headers['idempotency-key'] as string | undefined, (user) => this.open(user, res))
     }
+    if (path === '/situation/table') return sheet()
     if (path === '/situation') return situation(this.name, this.nodes)
     const user = this.userOf(req)
     if (!user) throw new Refusal('not_allowed', 'login', 401)

@@ -6,10 +6,12 @@ import { arrange } from '../../src/situation/board'
 import { follow, secretOf } from '../../src/situation/feed'
 import { fit } from '../../src/situation/room'
 import SituationScreen from '../../src/situation/SituationScreen.vue'
-import type { QueuePart, SiteState, Situation, SituationItem, SituationMatter } from '../../src/wire/types'
+import { cellOf, linkCell, pageOf } from '../../src/situation/table'
+import type { QueuePart, Situation, SituationItem, SituationMatter } from '../../src/wire/types'
 import { detail, since, title } from '../../src/situation/words'
 import { now } from '../../src/ui/time'
 import { nodes } from '../../src/wire/nodes'
+import { sheet } from '../mock/situation'
 
 const noon = Date.parse('2026-08-12T04:00:00Z') // 12:00 in Beijing
 const situation = (items: SituationItem[], more: Partial<Situation> = {}): Situation => {
@@ -69,14 +71,49 @@ it('keeps an incident in sight when the queue has no room for its deadline', () 
   expect([3, 2].map((urgent) => arrange(s, { urgent, names: 3 }).incidents.total)).toEqual([0, 1])
 })
 
-it('shows the links as the desk does: the worst first, and the healthy ones in one line', () => {
-  const fibre = { bearer: 'internet', ready: true, frames: true, rate: 1e7, drain_ms: 0 }
-  const site = (n: number, name: string, more = {}) =>
-    ({ site: n, name, state: 'reachable', queue: [], links: [fibre], ...more }) as unknown as SiteState
-  const sites = [site(2, '甲镇'), site(3, '乙镇'), site(4, '山顶乡', { state: 'cut_off', links: [] })]
-  const board = arrange(situation([{ kind: 'link', id: '4/a/internet/', who: '山顶乡' }], { sites }))
-  expect(board.links.rows.map((x) => [x.text, x.note])).toEqual([['山顶乡 中断', '还可试：送 U 盘'], ['其余 2 处 视频可通', undefined]])
-  expect(board.away.total).toBe(0)
+it('words each link as the desk does, and tells of a broken one only once', () => {
+  const night = sheet(3)
+  expect(night.table.rows.map((row) => linkCell(row, night))).toEqual([
+    { text: '仅文字 · 北斗', tone: 'late' }, { text: expect.stringMatching(/^中断 \d+/) as string, tone: 'late' },
+    { text: '视频可通', tone: 'quiet' }, { text: '上级：视频可通', tone: 'quiet' },
+  ])
+  expect(linkCell({ ...night.table.rows[2], cut_below: 2, delayed: true }, night))
+    .toEqual({ text: '视频可通 · 下级 2 处中断', tone: 'late' })
+  const broken = [1, 3, 99].map((n): SituationItem => ({ kind: 'link', id: `${n}/a/internet/`, who: `站${n}` }))
+  expect(arrange(situation(broken, night)).away.rows.map((x) => x.id)).toEqual(['link99/a/internet/'])
+})
+
+it('never shows an unknown figure as 0, and marks a late one', () => {
+  const figures = {
+    moved: { count: 86, at: noon - 38 * 60e3, late: true }, to_move: { count: 120, at_least: true },
+    dead: { count: 0, at: noon - 3 * 3600e3 }, calls: { count: 2, at: noon - 60e3 },
+  }
+  const row = { figures, untaken: 1 }
+  expect(cellOf(row, 'moved', noon)).toEqual({ text: '86', of: '/≥120', age: '38分前*', tone: 'late' })
+  expect(cellOf(row, 'moved', noon, true).age).toBe('11:22*')
+  expect(cellOf(row, 'dead', noon)).toMatchObject({ text: '0', age: '3小时前' })
+  expect([row, { figures }].map((x) => cellOf(x, 'calls', noon).tone)).toEqual(['life', undefined])
+  expect([row, { figures, delayed: true }].map((x) => cellOf(x, 'trapped', noon).text)).toEqual(['–', '?'])
+})
+
+it("says on the screen and on paper that a table is an exercise's", async () => {
+  localStorage.setItem('guantong.situation', 'secret')
+  document.body.innerHTML = '<div id="app"></div>'
+  const night = sheet(3)
+  respond = () => ok(situation([], { ...night, exercise: '防台', table: { ...night.table, exercise: '防台' } }))
+  const app = createApp(SituationScreen).use(i18n)
+  app.mount('#app')
+  await vi.advanceTimersByTimeAsync(100)
+  const textOf = (selector: string) => document.querySelector(selector)?.textContent
+  expect(textOf('[data-testid=total-moved]')).toBe('≥1400')
+  expect(textOf('[data-testid=table] th')).toContain('演练')
+  expect(textOf('[data-testid=table-sheet] h1')).toContain('演练')
+  app.unmount()
+})
+
+it('shows every row of a long table in its turn, and the worst always', () => {
+  expect([0, 1, 2].map((turn) => pageOf([1, 2, 3, 4, 5], 4, turn).rows)).toEqual([[1, 2, 3, 4], [1, 5], [1, 2, 3, 4]])
+  expect(pageOf([1, 2], 4, 7)).toEqual({ rows: [1, 2], page: 1, pages: 1 })
 })
 
 it('is calm while somebody talks, but not while anything is broken or in hand', () => {

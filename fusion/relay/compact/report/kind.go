@@ -27,6 +27,10 @@ func SupplyKeys() []string { return []string{"communication", "power", "road", "
 // StateKeys returns the names that programs use for the states, in the order of State.
 func StateKeys() []string { return []string{"", "works", "partly", "cut"} }
 
+// ToMove is the detail that says how many people must be moved to safety. It is no count, since the coded form has no
+// room for another.
+const ToMove = "to_move"
+
 // Kinds lists the kinds of incident. Hazards that are warned of have their national event code. Names become
 // titles in the record, so only a new cluster version may change codes or names.
 func Kinds() []Kind {
@@ -34,11 +38,11 @@ func Kinds() []Kind {
 	withoutMoved := accident[:5]
 	return []Kind{
 		// The national codes are flood, rainstorm, typhoon and geological hazard.
-		{"11A01", "洪水", disaster, []string{"river", "water_level", "loss"}, true},
-		{"11B03", "暴雨", disaster, []string{"rainfall", "loss"}, true},
-		{"11B01", "台风", disaster, []string{"wind", "rainfall", "loss"}, true},
-		{"11B37", "地质灾害", disaster, []string{"volume", "loss"}, true},
-		{"QUAKE", "地震", disaster, []string{"magnitude", "loss"}, true},
+		{"11A01", "洪水", disaster, []string{ToMove, "river", "water_level", "loss"}, true},
+		{"11B03", "暴雨", disaster, []string{ToMove, "rainfall", "loss"}, true},
+		{"11B01", "台风", disaster, []string{ToMove, "wind", "rainfall", "loss"}, true},
+		{"11B37", "地质灾害", disaster, []string{ToMove, "volume", "loss"}, true},
+		{"QUAKE", "地震", disaster, []string{ToMove, "magnitude", "loss"}, true},
 		{"WILD", "森林草原火灾", accident, []string{"burnt_area", "wind", "forces"}, false},
 		{"FIRE", "火灾", accident, []string{"company", "burnt_area", "cause", "loss"}, false},
 		{"ROAD", "交通事故", withoutMoved, []string{"vehicles", "cause"}, false},
@@ -47,7 +51,7 @@ func Kinds() []Kind {
 		{"WORK", "生产安全事故", accident, []string{"company", "cause", "loss"}, false},
 		{"EPID", "公共卫生事件", []string{"dead"}, []string{"disease", "cases"}, false},
 		{"CROWD", "社会安全事件", []string{"dead", "injured", "severe"}, []string{"crowd", "cause"}, false},
-		{"OTHER", "其他事件", disaster, []string{"cause", "loss"}, true},
+		{"OTHER", "其他事件", disaster, []string{ToMove, "cause", "loss"}, true},
 	}
 }
 
@@ -100,7 +104,7 @@ func DetailName(key string) string {
 		"river": "河流、水库", "water_level": "水位", "loss": "直接经济损失", "rainfall": "雨量", "wind": "风力风向",
 		"volume": "方量", "magnitude": "震级", "burnt_area": "过火面积", "forces": "扑救力量", "company": "事发单位",
 		"cause": "初步原因", "vehicles": "涉事车辆", "underground": "当班下井人数", "substance": "危化品及数量",
-		"disease": "病种或症状", "cases": "发病人数", "crowd": "涉及人数",
+		"disease": "病种或症状", "cases": "发病人数", "crowd": "涉及人数", ToMove: "应转移人数",
 	}
 	return cmp.Or(names[key], key)
 }

@@ -1,0 +1,252 @@
+package situation
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/duty/queue"
+	"github.com/guantong-net/guantong/fusion/duty/toll"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// This file makes the leader's table. Each call for help, incident and answer counts in one row, so the rows add up.
+
+// lateAfter is the age at which a figure is late. Townships report at least that often on a bad night.
+const lateAfter = state.Millis(2 * 3600_000)
+
+// calls is the key of the open calls for help among a row's figures. The other keys are those of package toll.
+const calls = "calls"
+
+// table is the leader's table while it is added up, for real events or for an exercise.
+type table struct {
+	rows []*wire.SituationRow // of the sites directly below
+	own  *wire.SituationRow   // of this site
+	// reported has the reports' sums for the whole area, of the people who were moved and who must be.
+	reported map[string]wire.SituationFigure
+	rowOf    map[fusion.Site]*wire.SituationRow // of every site below
+}
+
+// leadersTable runs after the incidents are read. It also gives released screens their totals.
+func (g *collector) leadersTable() error {
+	help, err := g.callsForHelp()
+	notices, noticesErr := g.recentWarnings()
+	if err := cmp.Or(err, noticesErr); err != nil {
+		return err
+	}
+	if g.out.Table, g.out.Totals, err = g.addUp("", help, notices); err != nil || g.out.Exercise == "" {
+		return err
+	}
+	played, totals, err := g.addUp(g.out.Exercise, help, notices)
+	g.out.ExerciseTotals = totals
+	if g.out.Totals.Figures == nil && g.out.Table.Total.Figures[calls].Count == 0 {
+		g.out.Table = played
+	}
+	return err
+}
+
+func (g *collector) addUp(
+	exercise string, help []callForHelp, notices []state.Notice,
+) (wire.SituationTable, wire.SituationTotals, error) {
+	t := g.newTable()
+	for _, c := range help {
+		if c.exercise == exercise {
+			t.addCall(c)
+		}
+	}
+	var totals wire.SituationTotals
+	for _, x := range g.tolls {
+		if x.exercise == exercise {
+			t.addIncident(x)
+			totals.Incidents++
+			state.SetIf(&totals.Unsigned, totals.Unsigned+1, x.unsigned)
+		}
+	}
+	isOther := func(n state.Notice) bool { return n.Exercise != exercise }
+	err := t.addAnswers(g.view, slices.DeleteFunc(slices.Clone(notices), isOther))
+	t.addRest(toll.ToMove, t.reported[toll.ToMove])
+	out := t.finish(g.out.Time)
+	out.Exercise = exercise
+	for key, x := range out.Total.Figures {
+		if key != calls && key != toll.ToMove {
+			if totals.Figures == nil {
+				totals.Figures = make(map[string]int)
+			}
+			totals.Figures[key] = x.Count
+		}
+	}
+	totals.MovedByAnswers = totals.Figures[toll.Moved] > t.reported[toll.Moved].Count
+	return out, totals, err
+}
+
+func newRow(site fusion.Site, name, link string) *wire.SituationRow {
+	return &wire.SituationRow{Site: site, Name: name, State: link, Figures: map[string]wire.SituationFigure{}}
+}
+
+// newTable makes the empty rows. The tree lists each site after its parent.
+func (g *collector) newTable() *table {
+	t := &table{own: newRow(g.self, g.out.Site, "here"), rowOf: map[fusion.Site]*wire.SituationRow{},
+		reported: map[string]wire.SituationFigure{}}
+	for _, x := range g.tree {
+		row := t.rowOf[x.Parent]
+		if x.Parent == g.self {
+			row = newRow(x.Site, x.Name, x.State)
+			t.rows = append(t.rows, row)
+		} else if row == nil {
+			continue
+		} else if isCut(x.State) && x.Behind == 0 {
+			row.CutBelow++
+		}
+		t.rowOf[x.Site] = row
+		row.Delayed = row.Delayed || x.Thin || isCut(x.State)
+	}
+	for _, x := range g.Sites { // our own links are known sooner than the tree's routes
+		if row := t.rowOf[x.Site]; row != nil && x.Thin {
+			row.Delayed = true
+		}
+	}
+	return t
+}
+
+// isCut reports whether nothing comes from a site whose link is in that state.
+func isCut(link string) bool {
+	return slices.Contains([]string{"cut_off", "expelled", "stalled", "one_way"}, link)
+}
+
+func (t *table) row(site fusion.Site) *wire.SituationRow { return cmp.Or(t.rowOf[site], t.own) }
+
+// callForHelp is an open matter in which a life is at risk.
+type callForHelp struct {
+	site     fusion.Site // that of its person; 0: this one
+	since    state.Millis
+	taken    bool
+	exercise string
+}
+
+// callsForHelp lists the items of the queue that risk a life.
+func (g *collector) callsForHelp() (list []callForHelp, _ error) {
+	parts, err := queue.Parts(g.view, queue.Live{Now: g.out.Time, Alerts: g.Alerts})
+	for _, x := range queue.Gather(parts) {
+		p := x.Lead
+		if untaken := (queue.QueueItem{Lead: queue.QueuePart{Kind: p.Kind}}); !untaken.IsUntakenLife() {
+			continue
+		}
+		c := callForHelp{site: p.Unit.Site(), since: p.Since, taken: p.TakenBy != "", exercise: p.Exercise}
+		if id, _ := fusion.ParseID(p.Key); p.Object == queue.ReportObject { // a site's report has no unit
+			r, err := g.view.Report(id)
+			if err != nil {
+				return nil, err
+			}
+			c.site = senderOf(r)
+		}
+		list = append(list, c)
+	}
+	return list, err
+}
+
+func (t *table) addCall(c callForHelp) {
+	row := t.row(c.site)
+	x := row.Figures[calls]
+	row.Figures[calls] = wire.SituationFigure{Count: x.Count + 1, At: state.Earliest(x.At, c.since)}
+	if !c.taken {
+		row.Untaken++
+	}
+}
+
+// incidentToll is an open incident that has figures.
+type incidentToll struct {
+	senders  []fusion.Site // the sites of its incoming reports, the first one first
+	figures  map[string]toll.Figure
+	unsigned bool
+	exercise string
+}
+
+func senderOf(r state.Report) fusion.Site { return cmp.Or(r.Site, r.Unit.Site()) }
+
+// noteToll keeps an incident's figures for the table, and returns them.
+func (g *collector) noteToll(incident state.Incident) (map[string]int, error) {
+	reports, err := g.view.Reports(incident.ID)
+	x := incidentToll{exercise: incident.Exercise}
+	for _, r := range slices.Backward(reports) {
+		if r.Incoming {
+			x.senders = append(x.senders, senderOf(r))
+		}
+	}
+	if x.figures, x.unsigned = toll.Dated(reports); len(x.figures) == 0 {
+		return nil, err
+	}
+	g.tolls = append(g.tolls, x)
+	return toll.Counts(x.figures), err
+}
+
+// addIncident counts an incident for the first site below that has reported it.
+func (t *table) addIncident(x incidentToll) {
+	row := t.own
+	for _, site := range slices.Backward(x.senders) {
+		row = cmp.Or(t.rowOf[site], row)
+	}
+	row.Unsigned = row.Unsigned || x.unsigned
+	for key, f := range x.figures {
+		if key == toll.Moved || key == toll.ToMove {
+			t.reported[key] = plus(t.reported[key], f)
+			if len(x.senders) == 0 { // the duty room's own figure may include the townships'
+				continue
+			}
+		}
+		row.Figures[key] = plus(row.Figures[key], f)
+	}
+}
+
+func plus(sum wire.SituationFigure, f toll.Figure) wire.SituationFigure {
+	return wire.SituationFigure{Count: sum.Count + f.Count, At: max(sum.At, f.At)}
+}
+
+// finish marks what is late, sorts the rows and adds them up.
+func (t *table) finish(now state.Millis) wire.SituationTable {
+	slices.SortStableFunc(t.rows, func(a, b *wire.SituationRow) int { return slices.Compare(gravity(b), gravity(a)) })
+	out := wire.SituationTable{Total: *newRow(0, "", "")}
+	for _, row := range append(t.rows, t.own) {
+		if _, has := row.Figures[calls]; !has && !isCut(row.State) { // silence from a cut site doesn't mean none
+			row.Figures[calls] = wire.SituationFigure{}
+		}
+		for key, x := range row.Figures {
+			x.Late = row.Delayed || (key != calls && now-x.At > lateAfter)
+			row.Figures[key] = x
+		}
+		out.Rows = append(out.Rows, *row)
+		addRow(&out.Total, *row)
+	}
+	for key, sum := range out.Total.Figures {
+		sum.AtLeast = slices.ContainsFunc(out.Rows, func(row wire.SituationRow) bool { return lacks(row, key) })
+		out.Total.Figures[key] = sum
+	}
+	return out
+}
+
+// gravity is greater for a row that the leader should see sooner.
+func gravity(row *wire.SituationRow) []int {
+	count := func(key string) int { return row.Figures[key].Count }
+	cut, delayed := 0, 0
+	state.SetIf(&cut, 1, isCut(row.State))
+	state.SetIf(&delayed, 1, row.Delayed)
+	return []int{row.Untaken, count(calls), count("trapped") + count("missing"), count("dead"), cut,
+		count("injured"), delayed}
+}
+
+func addRow(total *wire.SituationRow, row wire.SituationRow) {
+	total.Untaken += row.Untaken
+	total.Delayed, total.Unsigned = total.Delayed || row.Delayed, total.Unsigned || row.Unsigned
+	for key, x := range row.Figures {
+		sum := total.Figures[key]
+		total.Figures[key] = wire.SituationFigure{Count: sum.Count + x.Count, At: state.Earliest(sum.At, x.At),
+			Late: sum.Late || x.Late}
+	}
+}
+
+// lacks reports whether a row may have people whom a total doesn't count. A site that can report and doesn't is
+// taken to have none.
+func lacks(row wire.SituationRow, key string) bool {
+	_, has := row.Figures[key]
+	return !has && (row.Delayed || (key == toll.ToMove && row.Figures[toll.Moved].Count > 0))
+}

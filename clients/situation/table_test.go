@@ -1,0 +1,197 @@
+package situation_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/situation"
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify/delivery"
+	"github.com/guantong-net/guantong/fusion/people/presence"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/warning"
+	"github.com/guantong-net/guantong/testbed/rig/virtual"
+)
+
+const city, county, river, hill fusion.Site = 1, 2, 3, 4
+
+// region is a city with one county, which has two townships.
+type region struct {
+	*virtual.Network
+	t     *testing.T
+	links map[fusion.Site]wire.SiteState // those that aren't well, as their parents see them
+}
+
+func newRegion(t *testing.T) *region {
+	r := &region{virtual.New(), t, map[fusion.Site]wire.SiteState{}}
+	r.Add(city, "city")
+	r.Add(county, "county").Join(r.Sites[city], "331124")
+	r.Add(river, "river").Join(r.Sites[county], "331124101")
+	r.Add(hill, "hill").Join(r.Sites[county], "331124102")
+	r.run(time.Minute)
+	return r
+}
+
+func (r *region) check(err error) {
+	r.t.Helper()
+	if err != nil {
+		r.t.Fatal(err)
+	}
+}
+
+func (r *region) run(d time.Duration) { r.t.Helper(); r.check(r.Run(d)) }
+
+type counts = map[string]int
+
+// report signs a site's report. With a zero incident it opens one.
+func (r *region) report(at fusion.Site, incident fusion.ID, n counts, toMove string) fusion.ID {
+	s, form := r.Sites[at], state.ReportForm{Kind: "11B01", Title: "台风", Counts: n}
+	if toMove != "" {
+		form.Details = map[string]string{"to_move": toMove}
+	}
+	id := s.Do(command.ReportDraft, state.ReportDrafting{Incident: incident, Form: form})
+	draft, err := s.State().Report(id)
+	r.check(err)
+	s.Do(command.ReportSign, state.ReportSigning{ID: id, Revision: draft.Revision})
+	r.run(time.Minute)
+	return id
+}
+
+func (r *region) incidentOf(at fusion.Site, report fusion.ID) fusion.ID {
+	x, err := r.Sites[at].State().Report(report)
+	r.check(err)
+	return x.Incident
+}
+
+func (r *region) warn() fusion.ID {
+	w := warning.Warning{ID: warning.ID{Sender: "气象台", Identifier: "1", Sent: r.Now},
+		Kind: warning.Alert, Status: warning.Actual, Scope: warning.Public,
+		Parts: []warning.Part{{Hazard: "11B01", Colour: warning.Red,
+			Period: warning.Period{Effective: r.Now, Expires: r.Now.Add(24 * time.Hour)},
+			Area:   warning.Area{{Divisions: []warning.Division{state.DivisionOf("331124")}}},
+			Texts:  []warning.Text{{Language: "zh-CN", Headline: "台风红色预警"}}}}}
+	r.Sites[county].Do(command.NoticeAdd, state.Notice{Warning: &state.StoredWarning{Warning: w}})
+	r.run(time.Minute)
+	return state.NoticeID(w)
+}
+
+// answer lets a site's only recipient, who lives in a division, say how many people were moved.
+func (r *region) answer(at fusion.Site, notice fusion.ID, division string, said state.Statement) {
+	s := r.Sites[at]
+	s.Do(command.NoticeList, state.NoticeListing{Notice: notice, Complete: true,
+		Rules: []state.CallRule{{Confirm: true, Rounds: 1}}, Recipients: []state.Recipient{{Unit: fusion.FirstInBook,
+			Name: "书记", Division: state.DivisionOf(division), Why: state.InArea, Rule: 1}}})
+	s.Do(command.NoticeAnswer, state.Answering{Notice: notice, Unit: fusion.FirstInBook, Said: said, Means: state.ByText})
+	if at != county {
+		s.Do(command.NoticeReport, state.IDKey{ID: notice})
+	}
+	r.run(time.Minute)
+}
+
+func (r *region) situation(at fusion.Site) wire.Situation {
+	v, out := r.Sites[at].State(), wire.Situation{Time: state.MillisOf(r.Now)}
+	live := situation.Live{Reach: delivery.Live{Presence: func(fusion.Number) presence.Entry { return presence.Entry{} }}}
+	peers, err := v.Peers()
+	for _, p := range peers {
+		x, isUnwell := r.links[p.Site]
+		if x.Site, x.Name = p.Site, p.Name; !isUnwell {
+			x.State = "reachable"
+		}
+		live.Sites = append(live.Sites, x)
+	}
+	r.check(err)
+	r.check(situation.Gather(v, live, &out))
+	return out
+}
+
+// want compares a site's table, row by row. A late figure ends with !, and one that lacks a part with +.
+func (r *region) want(at fusion.Site, want ...string) wire.SituationTable {
+	r.t.Helper()
+	table := r.situation(at).Table
+	var got []string
+	for _, row := range append(table.Rows, table.Total) {
+		line := row.Name + ":"
+		for _, key := range []string{"calls", "moved", "to_move", "trapped", "missing", "injured", "dead"} {
+			if x, known := row.Figures[key]; known {
+				line += fmt.Sprint(" ", key, "=", x.Count, map[bool]string{true: "+"}[x.AtLeast],
+					map[bool]string{true: "!"}[x.Late])
+			}
+		}
+		got = append(got, line)
+	}
+	if !slices.Equal(got, want) {
+		r.t.Errorf("site %d has\n%s\nwant\n%s", at, strings.Join(got, "\n"), strings.Join(want, "\n"))
+	}
+	return table
+}
+
+func TestEachTownshipHasARowAndTheCityTheirSum(t *testing.T) {
+	r := newRegion(t)
+	signed := state.MillisOf(r.Now)
+	slide := r.report(hill, fusion.ID{}, counts{"missing": 3, "dead": 0, "moved": 40}, "１２０人")
+	flood := r.report(river, fusion.ID{}, counts{"moved": 86}, "一百多")
+	table := r.want(county, "hill: calls=1 moved=40 to_move=120 missing=3 dead=0", "river: calls=0 moved=86",
+		"county: calls=0", ": calls=1 moved=126 to_move=120+ missing=3 dead=0")
+	if row := table.Rows[0]; row.Untaken != 1 || !row.Unsigned || row.Figures["missing"].At != signed {
+		t.Errorf("%+v", row)
+	}
+	r.Sites[county].Do(command.ReportReceive, state.ReportReceiving{ID: slide})
+	r.report(county, r.incidentOf(county, slide), counts{"missing": 5, "moved": 40}, "")
+	r.report(county, r.incidentOf(county, flood), counts{"moved": 86}, "")
+	r.want(county, "hill: calls=0 moved=40 to_move=120 missing=5 dead=0", "river: calls=0 moved=86",
+		"county: calls=0", ": calls=0 moved=126 to_move=120+ missing=5 dead=0")
+	r.want(city, "county: calls=1 moved=126 missing=5", "city: calls=0", ": calls=1 moved=126 missing=5")
+}
+
+func TestAnUnknownFigureIsAbsentAndALateOneMarked(t *testing.T) {
+	r := newRegion(t)
+	r.report(river, fusion.ID{}, counts{"moved": 86}, "")
+	r.links[river], r.links[hill] = wire.SiteState{State: "reachable", Thin: true}, wire.SiteState{State: "cut_off"}
+	r.want(county, "hill:", "river: calls=0! moved=86!", "county: calls=0", ": calls=0+! moved=86+!")
+	clear(r.links)
+	r.want(county, "river: calls=0 moved=86", "hill: calls=0", "county: calls=0", ": calls=0 moved=86")
+	r.run(2 * time.Hour)
+	r.want(county, "river: calls=0 moved=86!", "hill: calls=0", "county: calls=0", ": calls=0 moved=86!")
+}
+
+func TestTheCitySeesThatATownshipIsCutOff(t *testing.T) {
+	r := newRegion(t)
+	r.Sites[hill].Isolate()
+	r.run(5 * time.Minute)
+	if table := r.want(city, "county: calls=0!", "city: calls=0", ": calls=0!"); table.Rows[0].CutBelow != 1 {
+		t.Errorf("%+v", table.Rows[0])
+	}
+}
+
+func TestMovedPeopleCountOnceWhoeverTellsOfThem(t *testing.T) {
+	r := newRegion(t)
+	notice := r.warn()
+	r.answer(river, notice, "331124101", state.Statement{Moved: new(86)})
+	r.report(river, fusion.ID{}, counts{"moved": 80}, "100")
+	r.report(hill, fusion.ID{}, counts{"moved": 40}, "50")
+	rows := []string{"river: calls=0 moved=86 to_move=100", "hill: calls=0 moved=40 to_move=50"}
+	r.want(county, append(rows, "county: calls=0", ": calls=0 moved=126 to_move=150")...)
+	r.answer(county, notice, "331124", state.Statement{Moved: new(200), Whole: true})
+	r.want(county, append(rows, "county: calls=0 moved=74", ": calls=0 moved=200 to_move=150+")...)
+	if got := r.situation(county).Totals; got.Figures["moved"] != 200 || !got.MovedByAnswers {
+		t.Errorf("a released screen gets %+v", got)
+	}
+}
+
+func TestAnExercisesTableYieldsToARealFigure(t *testing.T) {
+	r := newRegion(t)
+	r.Sites[county].Do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防台"})
+	r.report(county, fusion.ID{}, counts{"dead": 9}, "")
+	if table := r.situation(county).Table; table.Exercise != "防台" || table.Total.Figures["dead"].Count != 9 {
+		t.Errorf("%+v", table)
+	}
+	r.report(hill, fusion.ID{}, counts{"dead": 1}, "")
+	if table := r.situation(county).Table; table.Exercise != "" || table.Total.Figures["dead"].Count != 1 {
+		t.Errorf("%+v", table)
+	}
+}
