@@ -10,6 +10,8 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/matter"
 )
 
 const (
@@ -32,13 +34,15 @@ type Reporter struct {
 	changed time.Time
 }
 
-// Due returns the payload of a command.ConditionReport, and whether to write it.
+// Due returns the payload of a command.ConditionReport, and whether to write it. It adds the open calls for help.
 func (r *Reporter) Due(now time.Time, v *state.View, own state.Condition) (state.ConditionReport, bool, error) {
 	last, err := v.Condition(r.Self)
 	owed, owedErr := v.ConditionsDue()
-	if err := cmp.Or(err, owedErr); err != nil {
+	calls, callsErr := kv.Ask(v.Reader(), func(s kv.Source) *state.OpenCalls { return matter.OwnCalls(s, r.Self) })
+	if err := cmp.Or(err, owedErr, callsErr); err != nil {
 		return state.ConditionReport{}, false, err
 	}
+	own.Calls = calls
 	pause := changePause
 	switch before, after := withoutTexts(last.Condition), withoutTexts(own); {
 	case reflect.DeepEqual(before, after):

@@ -9,6 +9,7 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/duty/problem"
+	"github.com/guantong-net/guantong/fusion/duty/queue"
 	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/notify/delivery"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -48,6 +49,7 @@ type collector struct {
 	tolls  []incidentToll
 
 	statuses map[fusion.Number]state.PersonStatus // see readStatuses
+	queue    []queue.QueueItem
 }
 
 // Gather fills a Situation with the present items. The caller has set out.Time.

@@ -15,6 +15,7 @@ import (
 // calls for help and calls stay off the screen, which visitors see.
 func (g *collector) waiting() error {
 	items, err := queue.Items(g.view, queue.Live{Now: g.out.Time, Alerts: g.Alerts, Dark: g.darkSites()})
+	g.queue = items
 	g.matters(items)
 	byObject := map[string][]queue.QueuePart{}
 	for _, item := range items {

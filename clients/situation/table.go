@@ -30,15 +30,14 @@ type table struct {
 
 // leadersTable runs after the incidents are read. It also gives released screens their totals.
 func (g *collector) leadersTable() error {
-	help, err := g.callsForHelp()
-	notices, noticesErr := g.recentWarnings()
-	if err := cmp.Or(err, noticesErr); err != nil {
+	notices, err := g.recentWarnings()
+	if err != nil {
 		return err
 	}
-	if g.out.Table, g.out.Totals, err = g.addUp("", help, notices); err != nil || g.out.Exercise == "" {
+	if g.out.Table, g.out.Totals, err = g.addUp("", notices); err != nil || g.out.Exercise == "" {
 		return err
 	}
-	played, totals, err := g.addUp(g.out.Exercise, help, notices)
+	played, totals, err := g.addUp(g.out.Exercise, notices)
 	g.out.ExerciseTotals = totals
 	if g.out.Totals.Figures == nil && g.out.Table.Total.Figures[calls].Count == 0 {
 		g.out.Table = played
@@ -46,14 +45,12 @@ func (g *collector) leadersTable() error {
 	return err
 }
 
-func (g *collector) addUp(
-	exercise string, help []callForHelp, notices []state.Notice,
-) (wire.SituationTable, wire.SituationTotals, error) {
+func (g *collector) addUp(exercise string, notices []state.Notice) (wire.SituationTable, wire.SituationTotals, error) {
 	t := g.newTable()
-	for _, c := range help {
-		if c.exercise == exercise {
-			t.addCall(c)
-		}
+	t.addCalls(g.queue, exercise)
+	var callsErr error
+	if exercise == "" {
+		callsErr = t.addToldCalls(g.view)
 	}
 	var totals wire.SituationTotals
 	for _, x := range g.tolls {
@@ -77,7 +74,7 @@ func (g *collector) addUp(
 		}
 	}
 	totals.MovedByAnswers = totals.Figures[toll.Moved] > t.reported[toll.Moved].Count
-	return out, totals, err
+	return out, totals, cmp.Or(callsErr, err)
 }
 
 func newRow(site fusion.Site, name, link string) *wire.SituationRow {
@@ -116,42 +113,38 @@ func isCut(link string) bool {
 
 func (t *table) row(site fusion.Site) *wire.SituationRow { return cmp.Or(t.rowOf[site], t.own) }
 
-// callForHelp is an open matter in which a life is at risk.
-type callForHelp struct {
-	site     fusion.Site // that of its person; 0: this one
-	since    state.Millis
-	taken    bool
-	exercise string
-}
-
-// callsForHelp lists the items of the queue that risk a life.
-func (g *collector) callsForHelp() (list []callForHelp, _ error) {
-	parts, err := queue.Parts(g.view, queue.Live{Now: g.out.Time, Alerts: g.Alerts})
-	for _, x := range queue.Gather(parts) {
-		p := x.Lead
-		if untaken := (queue.QueueItem{Lead: queue.QueuePart{Kind: p.Kind}}); !untaken.IsUntakenLife() {
-			continue
-		}
-		c := callForHelp{site: p.Unit.Site(), since: p.Since, taken: p.TakenBy != "", exercise: p.Exercise}
-		if id, _ := fusion.ParseID(p.Key); p.Object == queue.ReportObject { // a site's report has no unit
-			r, err := g.view.Report(id)
-			if err != nil {
-				return nil, err
+// addCalls counts the queue's items in which a life is at risk.
+func (t *table) addCalls(items []queue.QueueItem, exercise string) {
+	for _, item := range items {
+		if p := item.Lead; p.Kind.RisksLife() && p.Exercise == exercise {
+			row := t.row(p.Site())
+			x := row.Figures[calls]
+			row.Figures[calls] = wire.SituationFigure{Count: x.Count + 1, At: state.Earliest(x.At, p.Since)}
+			if p.TakenBy == "" {
+				row.Untaken++
 			}
-			c.site = senderOf(r)
 		}
-		list = append(list, c)
 	}
-	return list, err
 }
 
-func (t *table) addCall(c callForHelp) {
-	row := t.row(c.site)
-	x := row.Figures[calls]
-	row.Figures[calls] = wire.SituationFigure{Count: x.Count + 1, At: state.Earliest(x.At, c.since)}
-	if !c.taken {
-		row.Untaken++
+// addToldCalls raises each row to what its sites say that they have open, since most calls for help never climb. A site
+// of release 0.4 doesn't say it.
+func (t *table) addToldCalls(v *state.View) error {
+	conditions, err := v.Conditions()
+	told := map[*wire.SituationRow]state.OpenCalls{}
+	for _, c := range conditions {
+		if row, n := t.rowOf[c.Site], c.Condition.Calls; row != nil && n != nil {
+			sum := told[row]
+			told[row] = state.OpenCalls{Count: sum.Count + n.Count, Untaken: sum.Untaken + n.Untaken,
+				Since: state.Earliest(sum.Since, n.Since)}
+		}
 	}
+	for row, n := range told {
+		x := row.Figures[calls]
+		row.Figures[calls] = wire.SituationFigure{Count: max(x.Count, n.Count), At: state.Earliest(x.At, n.Since)}
+		row.Untaken = max(row.Untaken, n.Untaken)
+	}
+	return err
 }
 
 // incidentToll is an open incident that has figures.

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/guantong-net/guantong/clients/network"
 	"github.com/guantong-net/guantong/clients/situation"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
@@ -14,6 +15,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/people/presence"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/matter"
 	"github.com/guantong-net/guantong/fusion/warning"
 	"github.com/guantong-net/guantong/testbed/rig/virtual"
 )
@@ -143,9 +145,31 @@ func TestEachTownshipHasARowAndTheCityTheirSum(t *testing.T) {
 	r.Sites[county].Do(command.ReportReceive, state.ReportReceiving{ID: slide})
 	r.report(county, r.incidentOf(county, slide), counts{"missing": 5, "moved": 40}, "")
 	r.report(county, r.incidentOf(county, flood), counts{"moved": 86}, "")
+	r.Sites[county].Do(command.MatterEnd, matter.Deed{Matter: slide})
 	r.want(county, "hill: calls=0 moved=40 to_move=120 missing=5 dead=0", "river: calls=0 moved=86",
 		"county: calls=0", ": calls=0 moved=126 to_move=120+ missing=5 dead=0")
 	r.want(city, "county: calls=1 moved=126 missing=5", "city: calls=0", ": calls=1 moved=126 missing=5")
+}
+
+func TestACallForHelpThatATownshipHasTakenCountsAbove(t *testing.T) {
+	r := newRegion(t)
+	township := r.Sites[hill]
+	tell := func() {
+		report, _, err := (&network.Reporter{Self: hill}).Due(r.Now, township.State(), state.Condition{Release: "0.5"})
+		r.check(err)
+		township.Do(command.ConditionReport, report)
+		r.run(time.Minute)
+		r.Sites[county].Do(command.ConditionReport, state.ConditionReport{})
+		r.run(time.Minute)
+	}
+	sos := township.Do(command.AlertRaise, state.Alert{})
+	township.Do(command.AlertAck, state.AlertChange{ID: sos})
+	tell()
+	r.want(county, "hill: calls=1", "river: calls=0", "county: calls=0", ": calls=1")
+	r.want(city, "county: calls=1", "city: calls=0", ": calls=1")
+	township.Do(command.AlertClear, state.AlertChange{ID: sos})
+	tell()
+	r.want(city, "county: calls=0", "city: calls=0", ": calls=0")
 }
 
 func TestAnUnknownFigureIsAbsentAndALateOneMarked(t *testing.T) {

@@ -24,7 +24,7 @@ type SituationRow struct {
 	Untaken  int    `json:"untaken,omitempty"`   // those of its calls for help that nobody has taken
 	Unsigned bool   `json:"unsigned,omitempty"`  // a figure is from a draft, or a report that nobody has taken over
 	// Figures has those of calls, moved, to_move, trapped, missing, injured and dead that are known. calls counts the
-	// open calls for help that this site has.
+	// open calls for help, also those that a site below has taken by itself.
 	Figures map[string]SituationFigure `json:"figures"`
 }
 

@@ -19,6 +19,14 @@ type Condition struct {
 	Problems []string        `cbor:"2,keyasint,omitempty"` // the words of its status, such as on_battery
 	Links    []LinkCondition `cbor:"3,keyasint,omitempty"`
 	Lines    []ProblemLine   `cbor:"4,keyasint,omitempty"`
+	Calls    *OpenCalls      `cbor:"5,keyasint,omitempty"` // nil: there are none, or the site runs release 0.4
+}
+
+// OpenCalls counts the real calls for help of a site's own people that nobody has ended. Most never climb.
+type OpenCalls struct {
+	Count   int    `cbor:"1,keyasint"`
+	Untaken int    `cbor:"2,keyasint,omitempty"`
+	Since   Millis `cbor:"3,keyasint,omitempty"` // when the oldest came
 }
 
 // ProblemLine is a line of a site's list of problems, as the sites above get it.

@@ -63,9 +63,12 @@ type QueuePart struct {
 	carried   bool        // a carrier has had it
 	carriedIn fusion.ID   // what that carrier is about
 	unmarked  bool        // it was sent during an exercise, but counts as real
-	site      fusion.Site // the site below that has sent a report
+	site      fusion.Site // that it has come from; 0: this one, or outside
 	summary   string      // what a carrier says of it, if that is more than Words
 }
+
+// Site returns the site that a part has come from. It is 0 for one from outside.
+func (p QueuePart) Site() fusion.Site { return p.site }
 
 // isMinor reports whether a part is a text without words of distress, or a missed call.
 func (p QueuePart) isMinor() bool {

@@ -24,7 +24,7 @@ func (r *reader) partsOf(m matter.Matter) (parts []QueuePart) {
 	for _, x := range m.Parts {
 		p := QueuePart{Kind: x.Kind, Object: string(x.Object), Key: x.ID.String(), Since: x.Since, Unit: x.Unit,
 			Who: r.nameOf(x.Unit), Incident: m.Incident, Exercise: m.Exercise, TakenBy: x.TakenBy, Carrier: x.Carrier,
-			Matter: m.ID, News: m.News, Unread: x.Unread, Over: x.Over, about: m.About, repeats: x.IsOwnCarrier()}
+			Matter: m.ID, News: m.News, Unread: x.Unread, Over: x.Over, about: m.About, site: x.Unit.Site(), repeats: x.IsOwnCarrier()}
 		switch {
 		case x.Object == matter.AlertObject:
 			r.describeAlert(&p, x.ID)
@@ -55,17 +55,14 @@ func (r *reader) withCarrier(p QueuePart) QueuePart {
 	if p.mark.IsZero() {
 		return p
 	}
+	isOurs := p.site == 0 || p.site == r.site.Number
 	if id := kv.IDAt(r.source, state.CarriedPartsKey().ID(p.mark)); !id.IsZero() {
 		a := r.latest(id)
 		p.carried, p.carriedIn, p.Stage, p.TakenBy = true, a.Matter(), a.Stage, cmp.Or(a.AckedBy, a.ClearedBy)
-	} else if p.Exercise != "" && r.isOurs(p) && matter.ExerciseIsOver(r.source, p.Since) {
+	} else if p.Exercise != "" && isOurs && matter.ExerciseIsOver(r.source, p.Since) {
 		p.mark = fusion.ID{} // a scenario has sent it, or it would be real by now
 	}
 	return p
-}
-
-func (r *reader) isOurs(p QueuePart) bool {
-	return cmp.Or(p.site, p.Unit.Site(), r.site.Number) == r.site.Number
 }
 
 // latest returns an alert, or the one that continues it untaken. It is zero if retention has deleted that.
@@ -142,7 +139,7 @@ func (r *reader) isInAlert(text QueuePart, in matter.Matter) bool {
 
 func (r *reader) describeReport(p *QueuePart, id fusion.ID) {
 	x, _ := r.view.Report(id)
-	p.Who, p.Words, p.Lat, p.Lon, p.site = x.Office, x.Form.Title, x.Form.Lat, x.Form.Lon, x.Site
+	p.Unit, p.Who, p.Words, p.Lat, p.Lon = x.Unit, x.Office, x.Form.Title, x.Form.Lat, x.Form.Lon
 	p.unmarked = x.Exercise != p.Exercise
 	if p.Kind == Casualties {
 		if p.summary = x.Form.AsText(); r.isRecent(x.At) {

@@ -28,6 +28,7 @@ const releasedFields = "testdata/released-fields.txt"
 var opFieldsSince = map[string]uint32{
 	"op 26 12":     state.ClusterVersion, // not sent to release 0.4: see sourcesOf
 	"op 27 8":      state.ClusterVersion,
+	"op 105 1 3 5": state.ClusterVersion,
 	"op 155":       state.ClusterVersion,
 	"op 145 4":     state.ClusterVersion,
 	"op 145 5":     state.ClusterVersion,
@@ -38,7 +39,7 @@ var opFieldsSince = map[string]uint32{
 
 // neverProposed lists the new fields that no proposer fills: the payload's type also serves as a stored object, or for
 // another command. A name reads like "command 170 exercise".
-var neverProposed = []string{}
+var neverProposed = []string{"command 827 5"} // an outage is noted without the calls for help
 
 // field is a payload or a field in it.
 type field struct {

@@ -118,12 +118,15 @@ func (x *cause) announces(incident fusion.ID, exercise string) {
 func (b *Book) causeOfReport(r state.Report) cause {
 	x := cause{about: AboutIncident(r.Incident), incident: r.Incident, exercise: r.Exercise, Part: Part{Kind: Report,
 		Object: ReportObject, ID: r.ID, Unit: r.Unit, Since: r.At, Unread: r.State != state.ReportReceived, Over: true}}
+	if r.Site != 0 && r.Unit == 0 {
+		x.Unit = fusion.NewNumber(r.Site, 0) // its duty room
+	}
 	if r.Form.HasCasualties() {
 		x.Kind, x.Over = Casualties, false
 		if r.Receipt != nil && !x.Unread {
 			x.TakenBy = r.Receipt.By
 		}
-		b.checkExercise(&x, cmp.Or(r.Site, r.Unit.Site()))
+		b.checkExercise(&x, x.Unit.Site())
 	}
 	return x
 }

@@ -36,6 +36,7 @@ type conditionsOp struct {
 const (
 	conditionsInOp  = 200
 	conditionOctets = 32 << 10 // an op takes no further condition beyond this
+	maxCalls        = 1 << 20  // far beyond any night; the sum of a province must not overflow
 	maxExtraLinks   = 16       // that are kept of another site, besides its links of the tree
 )
 
@@ -43,6 +44,10 @@ const (
 func takeConditions(c *apply.Change, x conditionsOp, o *op.Op, _ uint64) error {
 	if len(x.Sites) > conditionsInOp {
 		return refuse.Bad("bad_payload", "an op has at most %d conditions", conditionsInOp)
+	}
+	hasCalls := func(s state.SiteCondition) bool { return s.Condition.Calls != nil }
+	if !state.IsUpgraded(c) && slices.ContainsFunc(x.Sites, hasCalls) {
+		return state.ErrNeedsUpgrade
 	}
 	t := state.TreeOf(c)
 	if c.FromCopy(o) || !t.Within(o.Origin, c.Self().Number) {
@@ -105,6 +110,9 @@ func sendConditions(c *apply.Change) {
 	left := owed.Sites.List()
 	for octets := 0; len(left) > 0 && len(x.Sites) < conditionsInOp && octets < conditionOctets; left = left[1:] {
 		if s, there := kv.Get[state.SiteCondition](c, state.ConditionsKey().Site(left[0])); there {
+			if apply.MayRun04(c, owed.To) {
+				s.Condition.Calls = nil
+			}
 			x.Sites, octets = append(x.Sites, s), octets+len(c.Encode(s))
 		}
 	}
@@ -126,6 +134,9 @@ func CheckCondition(x state.Condition) error {
 	for _, l := range x.Lines {
 		ok = ok && state.Printable(l.Zh, state.MaxProblemLine) && state.Printable(l.En, state.MaxProblemLine) &&
 			state.IsDate(l.Since)
+	}
+	if n := x.Calls; n != nil {
+		ok = ok && n.Untaken >= 0 && n.Untaken <= n.Count && n.Count <= maxCalls && state.IsDate(n.Since)
 	}
 	var seen tree.Set
 	for _, l := range x.Links {
