@@ -102,7 +102,7 @@ func (s *noticeRoutes) listNotices(r *http.Request) (page[wire.NoticeInfo], erro
 		list := make([]wire.NoticeInfo, len(notices))
 		for i := 0; i < len(notices) && err == nil; i++ {
 			list[i].Notice = notices[i]
-			if list[i].Tally, err = v.NoticeTally(notices[i].ID); err == nil {
+			if list[i].Tally, err = v.NoticeTotals(notices[i]); err == nil {
 				list[i].Foreign, err = v.ForeignMembers(notices[i])
 			}
 		}

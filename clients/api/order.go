@@ -8,7 +8,6 @@ import (
 	"github.com/guantong-net/guantong/clients/dutyroom"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
@@ -68,15 +67,24 @@ type reachedRequest struct {
 	Unit fusion.Number `json:"unit,omitempty"` // the person's number
 	Name string        `json:"name,omitempty"` // the radio user's name
 	Net  string        `json:"net,omitempty"`  // the radio net
+	// Moved is the head count: how many people they have moved to safety so far. It replaces their earlier one.
+	Moved *int `json:"moved,omitempty"`
 }
 
 func (s *rollCallRoutes) confirmOrder(r *http.Request, id fusion.ID, q reachedRequest) (empty, error) {
-	return empty{}, s.orders.Confirm(actorOf(r), id, state.RollEntry{Unit: q.Unit, Name: q.Name, Net: q.Net})
+	who := state.RollEntry{Unit: q.Unit, Name: q.Name, Net: q.Net}
+	if q.Moved != nil {
+		who.Moved, who.Counted = *q.Moved, msOf(s.now())
+	}
+	return empty{}, s.orders.Confirm(actorOf(r), id, who)
 }
 
 // callMissing starts a call list for those who haven't confirmed an order, unless one is running.
 func (s *rollCallRoutes) callMissing(r *http.Request, order fusion.ID) (wire.NoticeInfo, error) {
 	id, err := view(s, func(v *state.View) (fusion.ID, error) {
+		if r, _, err := v.RollCall(order); err == nil && r.IsOrder() && !r.Asks(msOf(s.now())) {
+			return fusion.ID{}, notify.ErrOrderOver // its last list may still be about to end
+		}
 		lists, next, err := v.OrderCallLists(order)
 		if last := len(lists) - 1; last >= 0 && lists[last].Ended == 0 {
 			return lists[last].ID, err
@@ -87,11 +95,7 @@ func (s *rollCallRoutes) callMissing(r *http.Request, order fusion.ID) (wire.Not
 		return wire.NoticeInfo{}, err
 	}
 	return s.notices.Add(r.Context(), actorOf(r), id, func(w notify.Writer) (state.Notice, error) {
-		draft, err := callListFor(w.View, order)
-		if err != nil {
-			return state.Notice{}, err
-		}
-		return w.CallList(draft)
+		return w.OrderCallList(order)
 	})
 }
 
@@ -100,40 +104,6 @@ func (s *rollCallRoutes) listOrderCallLists(_ *http.Request, order fusion.ID) (p
 		lists, _, err := v.OrderCallLists(order)
 		return pageOf(lists), err
 	})
-}
-
-// callListFor names the missing people of this site. Other sites call their own.
-func callListFor(v *state.View, id fusion.ID) (d notify.CallListDraft, err error) {
-	order, _, err := v.RollCall(id)
-	if err != nil {
-		return d, err
-	}
-	if !order.IsOpenOrder() {
-		return d, fusion.E(fusion.NotFound, "order_unknown", "there is no such open order")
-	}
-	if order, err = v.WholeOrder(order); err != nil {
-		return d, err
-	}
-	site, err := v.Site()
-	d = notify.CallListDraft{Title: "撤离令", Text: order.Order, Actual: order.Exercise == ""} // "order to evacuate"
-	if group, gone := v.Group(order.Group); gone == nil {
-		d.Title = fusion.Label(d.Title+"："+group.Name, state.MaxName)
-	}
-	d.Audience.NamedOnly = true
-	for _, e := range order.Called {
-		ours := (e.Unit.Site() == site.Number && !e.IsPartners()) || e.Unit.InBook()
-		if _, gone := v.Unit(e.Unit); gone == nil && ours && e.State != state.RollAnswered {
-			if len(d.Audience.Units) == state.MaxNamed {
-				// All members are listed then, and the order takes those off who have confirmed.
-				m, err := v.Message(order.Message)
-				d.Audience.Groups = dispatch.Filter(m.To,
-					func(n fusion.Number) bool { kind, _ := v.KindOf(n); return kind == "group" })
-				return d, err
-			}
-			d.Audience.Units = append(d.Audience.Units, e.Unit)
-		}
-	}
-	return d, err
 }
 
 // callOffOrder calls an order off. It repeats the command while people remain to be told; should it be interrupted,

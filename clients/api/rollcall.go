@@ -47,11 +47,12 @@ func (s *rollCallRoutes) subject() subject {
 					"off only for this site's people."},
 			{pattern: "POST /orders/{id}/reached", handler: withIDBody(s.confirmOrder), limit: 1 << 10,
 				summary: "Confirm an order. With the right `talk_anywhere` you may confirm for a person you have " +
-					"spoken with."},
+					"spoken with. `moved` gives or corrects a head count, up to 99999, while the order stands."},
 			{pattern: "POST /orders/{id}/call-list", handler: withID(s.callMissing), right: identity.Warn,
 				limit: 1 << 10,
 				summary: "Call this site's people who haven't confirmed an order. A confirmation counts for both. " +
-					"If such a list is running, it is returned."},
+					"If such a list is running, it is returned. The server starts one by itself within about a minute. " +
+					"It is refused once the order is called off, or its list is closed."},
 			{pattern: "GET /orders/{id}/call-lists", handler: withID(s.listOrderCallLists), right: identity.Warn,
 				summary: "The call lists that were started for an order, the oldest first."},
 			{pattern: "GET /orders/{id}/later", handler: withID(s.listOrderSequels),
@@ -163,6 +164,11 @@ func (s *rollCallRoutes) listRollCalls(r *http.Request) (page[state.RollCall], e
 			return page[state.RollCall]{}, err
 		}
 		out, err := pageOfRollCalls(lists, last, limit, shown)
+		for i := 0; i < len(out.Items) && err == nil && vis.SeesRollCall(state.RollCall{}); i++ {
+			var account state.RollCall
+			account, err = v.Account(out.Items[i])
+			out.Items[i].Totals = account.Totals
+		}
 		if callerOf(r).NeedSeesAll() == nil {
 			unread, _ := v.UnreadWriters() // the lists matter more than their marks
 			markUnreadWriters(out.Items, unread)

@@ -83,7 +83,7 @@ func NoticeInfo(v *state.View, id fusion.ID) (x wire.NoticeInfo, err error) {
 		return x, err
 	}
 	var errs [4]error
-	x.Tally, errs[0] = v.NoticeTally(id)
+	x.Tally, errs[0] = v.NoticeTotals(x.Notice)
 	x.Sites, errs[1] = v.NoticeSites(id)
 	x.Outlets, errs[2] = v.NoticeOutlets(id)
 	x.Foreign, errs[3] = v.ForeignMembers(x.Notice) // members of its groups who belong to other sites

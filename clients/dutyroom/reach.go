@@ -23,6 +23,8 @@ type Reach struct {
 	Thin     interface {
 		Stages(context.Context) map[delivery.Letter]delivery.Stage
 	}
+
+	departures delivery.Departures
 }
 
 // Live tells what can be reached now. Call it outside of a view, since the state of the links reads the record.
@@ -40,7 +42,7 @@ func (x *Reach) By(sites []wire.SiteState) delivery.Live {
 		live.CutOff[site.Site] = site.IsCutOff() || stoppedAcknowledging
 		live.Thin[site.Site] = thinOnly(site.Links) && len(site.Via) == 0
 	}
-	live.Stages = x.Thin.Stages(context.Background()) // it has its own time limit
+	live.Stages = x.departures.Forward(x.Thin.Stages(context.Background())) // it has its own time limit
 	return live
 }
 

@@ -162,13 +162,10 @@ func (x *shift) deliveries() error {
 	}
 	l.Notices = []wire.LoggedNotice{}
 	for _, n := range notices {
-		tally, tallyErr := x.view.NoticeTally(n.ID)
-		foreign, err := x.view.ForeignMembers(n)
-		if err := cmp.Or(tallyErr, err); err != nil {
+		tally, err := x.view.NoticeTotals(n)
+		if err != nil {
 			return err
 		}
-		// Members at other sites aren't called from here, so they count as unreachable.
-		tally.Listed, tally.Unreachable = tally.Listed+len(foreign), tally.Unreachable+len(foreign)
 		line := wire.LoggedNotice{ID: n.ID, Kind: n.Kind, At: n.At, By: n.By, Title: n.Title, Exercise: n.Exercise,
 			Tally: tally}
 		if n.Warning != nil {

@@ -39,11 +39,11 @@ func rollCallsIn(v *state.View, from, to state.Millis, match func(state.RollCall
 		func(r state.RollCall) bool { return r.Start < to && match(r) }), err
 }
 
-// wholeRollCallsIn is rollCallsIn for evidence, which needs the members beyond a full list too.
+// wholeRollCallsIn is rollCallsIn for evidence, which needs everybody who was addressed, and the totals.
 func wholeRollCallsIn(v *state.View, from, to state.Millis, match func(state.RollCall) bool) ([]state.RollCall, error) {
 	list, err := rollCallsIn(v, from, to, match)
 	for i := 0; i < len(list) && err == nil; i++ {
-		list[i], err = v.WholeOrder(list[i])
+		list[i], err = v.Account(list[i])
 	}
 	return list, err
 }

@@ -46,7 +46,7 @@ func (g *collector) warnings() error {
 			continue
 		}
 		s, err := g.reader.Notice(n)
-		tally, tallyErr := g.view.NoticeTally(id)
+		tally, tallyErr := g.view.NoticeTotals(n)
 		if err := cmp.Or(err, tallyErr); err != nil {
 			return err
 		}
@@ -108,14 +108,11 @@ func stillCounts(step state.RunStep, run state.PlanRun, all []state.RunStep) boo
 		!slices.ContainsFunc(all, func(other state.RunStep) bool { return other.Repeats == step.N })
 }
 
-// addBeyondList completes an order's item from its delivery summary. The order's own list of people lacks the
-// sites that aren't reached, and the people for whom the list had no room.
-func (g *collector) addBeyondList(item *wire.SituationItem, order state.RollCall) error {
+// addDelivery adds the sites that an order doesn't reach, and those who may lack its words.
+func (g *collector) addDelivery(item *wire.SituationItem, order state.RollCall) error {
 	s, err := g.reader.Order(order)
 	isPerson := func(u delivery.Unreached) bool { return u.Site == 0 }
 	sites := slices.DeleteFunc(s.Unreached, isPerson)
-	item.Of = s.People.Meant() // all who must confirm
-	item.Count = item.Of - s.People.Confirmed
 	// SignalOnly names those who confirmed the signal by a key, but gave no receipt for the order's text.
 	item.SignalOnly = s.SignalOnly[:min(len(s.SignalOnly), maxNames)]
 	item.Names = append(namesOf(sites), item.Names...)

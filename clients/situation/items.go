@@ -189,17 +189,21 @@ func (g *collector) isFollowed(order state.RollCall, inboxes map[fusion.Number][
 	})
 }
 
-// orders lists the open orders, with the people who haven't confirmed.
+// orders lists the orders that are open or stand, with the people who haven't confirmed.
 func (g *collector) orders() error {
-	all, err := state.Collect(g.view.OpenRollCalls())
+	all, err := state.Collect(g.view.CurrentRollCalls(g.out.Time))
 	inboxes := map[fusion.Number][]inbox.Item{}
 	var items []wire.SituationItem
 	for _, r := range all {
-		if !r.IsOrder() {
+		if !r.IsOrder() || (r.IsPartners() && r.End != 0) { // a partner's has no people to count
 			continue
 		}
+		r, err := g.view.Account(r)
+		if err != nil {
+			return err
+		}
 		x := wire.SituationItem{ID: r.ID.String(), State: "waiting", What: r.Order, Where: g.names(r.To()),
-			By: g.view.NameOfUser(r.By), Since: r.Start, Of: len(r.Called), Count: len(r.Called) - r.Answered()}
+			By: g.view.NameOfUser(r.By), Since: r.Start, Of: r.Totals.Meant, Count: r.Totals.Unconfirmed()}
 		x.Followed = len(items) < maxItems && g.isFollowed(r, inboxes)
 		for _, e := range r.Called {
 			if e.State == state.RollSilent {
@@ -209,8 +213,7 @@ func (g *collector) orders() error {
 				x.Names = append(x.Names, cmp.Or(e.Name, g.nameWithSite(e.Unit)))
 			}
 		}
-		// Add the sites that aren't reached, and count the people for whom r.Called had no room.
-		if err := g.addBeyondList(&x, r); err != nil {
+		if err := g.addDelivery(&x, r); err != nil {
 			return err
 		}
 		items = append(items, x)

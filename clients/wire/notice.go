@@ -21,7 +21,7 @@ type NoticeInfo struct {
 	Unlisted []state.SiteTally `json:"unlisted,omitempty"`
 	// Stalled are sites that have stopped sending. Their people count as unreachable.
 	Stalled []state.StalledSite `json:"stalled,omitempty"`
-	// Foreign are the members of the addressed groups who belong to other sites. The notice doesn't reach them.
+	// Foreign are the groups' members at other sites whom no site is calling. Tally counts them.
 	Foreign []state.Unit `json:"foreign,omitempty"`
 	// Newer lists, if this notice is a cancellation or an expiry, the later warnings that are still in force.
 	Newer []fusion.ID `json:"newer,omitempty"`

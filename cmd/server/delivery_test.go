@@ -1,8 +1,10 @@
 package server
 
 import (
+	"context"
 	"fmt"
 	"net/http"
+	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -80,6 +82,7 @@ func TestATownshipsPageNamesWhomItDoesNotReach(t *testing.T) {
 	awaitText(t, b, `[data-gap="10001/7"]`, "本站发出的到不了：县站8")
 
 	checkMessageAndOrder(t, b, n)
+	checkOrderIsReadOut(town, n)
 	checkCountyOrder(t, b, county, countyNode)
 	checkCallListStaysOpen(t, county, countyNode)
 	checkMembersAfterEnrolment(t, other, town)
@@ -124,6 +127,18 @@ func checkMessageAndOrder(t *testing.T, b *peer.Chromium, n *siteNode) {
 	awaitText(t, b, row+` [data-unreached="site-8"]`, "请电话通知该站点值班室")
 }
 
+// checkOrderIsReadOut waits for the words of the order in the shared group, where another site may have radios.
+func checkOrderIsReadOut(town *realSite, n *siteNode) {
+	if _, err := exec.LookPath("espeak-ng"); err != nil {
+		return
+	}
+	town.Until(time.Minute, "the order's words", func() bool {
+		var bursts struct{ Items []state.Burst }
+		_ = n.Session.Load().Call(context.Background(), http.MethodGet, "/bursts?group=10001", nil, &bursts)
+		return slices.ContainsFunc(bursts.Items, func(x state.Burst) bool { return x.Name == "预警播报" })
+	})
+}
+
 // choose clicks a row of the queue, or a name in it, without hitting a button inside.
 func choose(t *testing.T, b *peer.Chromium, selector string) {
 	t.Helper()
@@ -133,7 +148,7 @@ func choose(t *testing.T, b *peer.Chromium, selector string) {
 	}
 }
 
-// checkCallListStaysOpen checks that a call list doesn't end while it has a member whom the county can't call.
+// checkCallListStaysOpen checks that a call list doesn't end while the township calls a member for it.
 // The county must know the township's unit 70501 already.
 func checkCallListStaysOpen(t *testing.T, county *realSite, countyNode *siteNode) {
 	callAPI[state.Group](t, countyNode, http.MethodPut, "/groups/10050", map[string]any{"name": "村主任组"})
@@ -148,8 +163,13 @@ func checkCallListStaysOpen(t *testing.T, county *realSite, countyNode *siteNode
 		_ = countyNode.Session.Load().Call(t.Context(), http.MethodPost, local+"/recipients/10802/confirm", struct{}{}, nil)
 		return callAPI[wire.NoticeInfo](t, countyNode, http.MethodGet, local, nil).Cause == state.NoticeDone
 	})
-	if x := callAPI[wire.NoticeInfo](t, countyNode, http.MethodGet, foreign, nil); !x.Open() || len(x.Foreign) != 1 {
-		t.Errorf("the list has ended by %q, with these members of other sites: %v", x.Cause, x.Foreign)
+	var x wire.NoticeInfo
+	county.Until(time.Minute, "the township to list its member", func() bool {
+		x = callAPI[wire.NoticeInfo](t, countyNode, http.MethodGet, foreign, nil)
+		return len(x.Foreign) == 0
+	})
+	if !x.Open() || x.Tally.Listed != 1 || x.Tally.ToCall != 1 {
+		t.Errorf("the list has ended by %q, with the tally %+v", x.Cause, x.Tally)
 	}
 }
 

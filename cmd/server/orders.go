@@ -2,11 +2,13 @@ package server
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"sync/atomic"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/notify/order"
 	"github.com/guantong-net/guantong/fusion/notify/silentphone"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -49,10 +51,18 @@ func (s *orderDesk) open() {
 		// The leader takes over the orders of a node that has failed.
 		Orphan: func(node string) bool { return s.node.InCharge() && !s.nodes.alive(node) },
 		UnitOf: store.UnitOf, Partners: store.Partners, Recent: store.Recent, ConfirmLate: store.ConfirmLate,
+		Announcer: s, Shared: store.Shared, CallOffWords: store.CallOffWords,
 		AtPage:  s.people.atConsole,
 		Radios:  s.radiosOf,
 		Offline: func(unit fusion.Number) bool { return !s.people.getsTexts(unit) && store.HasAccount(unit) },
 	})
+}
+
+// Announce implements notify.Announcer by that of the warnings, which is opened after the orders.
+func (s *orderDesk) Announce(
+	ctx context.Context, id fusion.ID, group fusion.Number, x notify.Speech,
+) ([]fusion.Number, error) {
+	return s.warnings.gateways.means.Announcer.Announce(ctx, id, group, x)
 }
 
 // noteFloor logs a floor event and passes it to the orders, because pressing push-to-talk confirms an order.

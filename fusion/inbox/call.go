@@ -80,7 +80,7 @@ func (b *Inbox) isCalling() bool {
 	return calling
 }
 
-// Post is Say for a page, whose buttons confirm and whose reply is the message. An SOS also raises an alert, unless
+// Post is Say for a page, whose reply is the message. An SOS also raises an alert, unless
 // a dispatcher at a console or a program has written it. The alert comes first, since the message may be refused.
 // Taking the alert also reads the message.
 func (s *Service) Post(
@@ -92,7 +92,11 @@ func (s *Service) Post(
 		_, err := services.Alerts.Raise(ctx, a, dispatch.TypedAlertID(id), call)
 		q.Alerted = err == nil
 	}
-	return services.Poster.Post(ctx, a, id, q)
+	posted, err := services.Poster.Post(ctx, a, id, q)
+	if err == nil && !a.ByKey {
+		s.confirmOrderByText(ctx, a, q)
+	}
+	return posted, err
 }
 
 func (s *Service) firstGroup(to []fusion.Number) fusion.Number {

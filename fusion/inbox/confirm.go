@@ -7,7 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch"
+	"github.com/guantong-net/guantong/fusion/reply"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -70,6 +72,35 @@ func (t *typed) confirm(ctx context.Context) bool {
 		t.outcome.answer(Attention, textNothingConfirmed+t.box.reminder(others))
 	}
 	return false
+}
+
+// freshText is how long a page's text may have waited, in milliseconds. An older one was written offline, and so maybe
+// without sight of the order.
+const freshText = 5000
+
+// confirmOrderByText takes 收到 in a group as the confirmation of the latest order there, which the page shows. If that
+// fails, the page goes on asking.
+func (s *Service) confirmOrderByText(ctx context.Context, a *dispatch.Actor, q dispatch.Message) {
+	if said := reply.Read(q.Text); !said.Confirms || !said.Acknowledges || q.Age > freshText {
+		return
+	}
+	b := s.Attach(s.As(func(*state.View) (*dispatch.Actor, error) { return a, nil }), Device{Proof: ByButton})
+	orders, _ := read(b, func(s *survey) ([]Item, error) {
+		orders, _ := s.standingOrders()
+		return orders, s.err
+	})
+	orders = dispatch.Filter(orders, func(it Item) bool {
+		inGroup := slices.ContainsFunc(q.To, func(n fusion.Number) bool { return n == it.Group || slices.Contains(it.Groups, n) })
+		return inGroup && it.At <= b.now()-state.Millis(q.Age)
+	})
+	if len(orders) == 0 {
+		return
+	}
+	// A page shows a real order before an exercise's.
+	latest := slices.MinFunc(orders, func(x, y Item) int { return cmp.Or(cmp.Compare(x.Exercise, y.Exercise), cmp.Compare(y.At, x.At)) })
+	if latest.Confirm {
+		_ = b.Mark(ctx, latest, state.Signed)
+	}
 }
 
 // meant returns the item that the text provably means.

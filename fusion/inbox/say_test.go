@@ -135,3 +135,27 @@ func TestADeviceThatHasJustEndedCallsForHelpAsUnverified(t *testing.T) {
 		t.Errorf("%+v", s.kept)
 	}
 }
+
+func TestAPagesWordInAnOrdersGroupConfirmsThatOrder(t *testing.T) {
+	for _, c := range []struct {
+		text string
+		to   fusion.Number
+		age  int64
+		want int
+	}{
+		{"收到", team, 0, 1},
+		{"收到，我不走", team, 0, 0},
+		{"收到", mate, 0, 0},
+		{"收到", team, 60_000, 0}, // written offline
+	} {
+		s := newSite(t)
+		id := s.order(team, person, "撤离")
+		q := dispatch.Text([]fusion.Number{c.to}, c.text)
+		q.Age = c.age
+		must(s.service.Post(t.Context(), must(state.Look(s, actorOf)), s.newID(), q))
+		order, _, _ := state.Get(s, (*state.View).RollCall, id)
+		if account, _ := state.Find(s, (*state.View).Account, order); account.Totals.Confirmed != c.want || len(s.written()) != 1 {
+			t.Errorf("%+v: %+v, with %d messages", c, account.Totals, len(s.written()))
+		}
+	}
+}

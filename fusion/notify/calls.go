@@ -66,6 +66,9 @@ func (l *openNotice) firstCall(p *person) time.Time {
 // numbers they have. A round rings each of them once.
 func (l *openNotice) callDue(p *person, telephones int) (time.Time, bool) {
 	rule, last, calls := l.rule(p), p.call, p.callsMade()
+	if !l.order.IsZero() && calls >= rule.Rounds*telephones { // an order's calls go on, at a slower pace
+		rule.Rounds, rule.Again = calls+1, max(rule.Again, seconds(lateRoundPause))
+	}
 	switch {
 	case !p.OnCallList() || last.UnderWay() || p.takenByDispatcher() || telephones == 0:
 		return time.Time{}, false

@@ -215,15 +215,15 @@ func (c *chooser) readNamed(v *state.View) error {
 
 // readOrdered adds to an order's call list everybody whom the order misses, also those who joined or left since.
 func (c *chooser) readOrdered(v *state.View) error {
-	order, found, err := v.OpenOrderOf(c.notice)
-	if !found {
+	order, _, err := v.OpenOrderOf(c.notice)
+	if !order.IsOrder() {
 		return err
 	}
 	c.duty = dutyroster.Now{} // nobody can withdraw in another's place
 	if m, err := v.Message(order.Message); err == nil {
 		delete(c.named, m.From) // the giver may be a member
 	}
-	order, err = v.WholeOrder(order)
+	order, err = v.Account(order)
 	for _, e := range order.Called {
 		if e.State != state.RollAnswered && !e.IsPartners() {
 			c.named[v.CurrentNumber(e.Unit)] = true

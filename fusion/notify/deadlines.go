@@ -91,7 +91,7 @@ func (s *Sender) endCause(l *openNotice) (state.NoticeEnd, error) {
 	if err != nil || tally.ToCall > 0 {
 		return "", err
 	}
-	// Members at other sites are never called from here, so the list stays until it is stopped or too old.
+	// The list also waits for the members at other sites whom nobody calls yet.
 	foreign, err := state.Look(s.deps.Record, func(v *state.View) ([]state.Unit, error) {
 		return v.ForeignMembers(l.Notice)
 	})

@@ -1,6 +1,7 @@
 package notify_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -46,6 +47,11 @@ func TestAnOrdersCallListFindsThoseWhoJoinUntilItsEnd(t *testing.T) {
 	})
 }
 
+// callsSaying leaves out the calls of other orders, which have call lists of their own.
+func (s *site) callsSaying(unit fusion.Number, words string) []output {
+	return slices.DeleteFunc(s.sent("call", mobile(unit)), func(x output) bool { return !strings.Contains(x.text, words) })
+}
+
 func TestACallListAddsTheLaterOrderForThoseWhomItMeans(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newCounty(t)
@@ -71,7 +77,7 @@ func TestACallListAddsTheLaterOrderForThoseWhomItMeans(t *testing.T) {
 		give("改去体育馆")
 		s.runUntil(10 * time.Minute)
 		for unit, want := range map[fusion.Number]string{10010: "最新命令：改去体育馆", 10011: "撤离令。撤到中学"} {
-			if calls := s.sent("call", mobile(unit)); !strings.HasSuffix(calls[len(calls)-1].text, want) {
+			if calls := s.callsSaying(unit, "撤到中学"); !strings.HasSuffix(calls[len(calls)-1].text, want) {
 				t.Errorf("%+v", calls)
 			}
 		}
@@ -123,7 +129,7 @@ func TestACallOffQuotesItsOrderToThoseWhomItsCallListHasTexted(t *testing.T) {
 			Called: []state.RollEntry{{Unit: texted, State: state.RollWaiting}}}
 		s.must(s.apply(command.RollCallSet, next.ID, next))
 		s.runUntil(20 * time.Minute)
-		if calls = s.sent("call", mobile(texted)); !strings.Contains(calls[len(calls)-1].text, notify.OrderStands) {
+		if calls = s.callsSaying(texted, "已解除"); !strings.Contains(calls[len(calls)-1].text, notify.OrderStands) {
 			t.Errorf("a new order stands, and the calls are %+v", calls)
 		}
 	})

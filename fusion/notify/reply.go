@@ -35,7 +35,7 @@ func (s *Sender) Replied(ctx context.Context, number, text string) (confirmed bo
 // the reply begins with "1", the answer that such texts ask for.
 func (s *Sender) RepliedAfter(ctx context.Context, number, text string, otherText time.Time) (confirmed bool, err error) {
 	r := textReply{reply.Read(text), state.MillisOf(otherText)}
-	answerErr := s.answerByText(ctx, number, text, r.Meaning)
+	answerErr := cmp.Or(s.answerByText(ctx, number, text, r.Meaning), s.answerTask(ctx, number, text, r))
 	if !r.Confirms {
 		return false, answerErr
 	}

@@ -58,7 +58,8 @@ func confirmations(v *state.View, units []fusion.Number, r textReply, now time.T
 			if t.to.StandIn.Open && r.NeedsHuman() {
 				continue // a deputy who is away stands in for nobody
 			}
-			if slices.Contains(open, t.notice.ID) && t.answeredBy(r) {
+			counts := slices.Contains(open, t.notice.ID) || awaitsOrdersConfirmation(v, t.notice, now)
+			if counts && t.answeredBy(r) {
 				found = append(found, state.Finding{Notice: t.notice.ID, Unit: unit, What: state.FoundConfirmed,
 					Means: state.ByText, Via: t.to.Last(state.ByText).Via})
 			}

@@ -147,6 +147,7 @@ func (s *Sender) Run(ctx context.Context) error {
 	var loops sync.WaitGroup
 	loops.Go(func() { (&lister{Sender: s, known: make(map[fusion.ID]*listing)}).run(ctx) })
 	loops.Go(func() { s.report(ctx) })
+	loops.Go(func() { s.followOrders(ctx) })
 	jobs.Poke(s.wakeRounds)
 	for range jobs.EveryOrPoked(ctx, roundEvery, s.wakeRounds) {
 		s.logNewFailure(ctx, &s.lastFailure, "warnings are held up", s.round(ctx))

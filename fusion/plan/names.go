@@ -10,7 +10,9 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/duty/dutyroster"
 	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/warning"
 )
 
 // Names resolves the names in a plan to this site's present numbers. It is valid as long as its View.
@@ -194,6 +196,34 @@ func (n *Names) Name(number fusion.Number) string {
 	}
 	p, _ := n.view.Position(number)
 	return p.Name
+}
+
+// Apart returns the names of some units and positions. Namesakes among them get their township, or else their office.
+func (n *Names) Apart(numbers []fusion.Number) map[fusion.Number]string {
+	names, count := make(map[fusion.Number]string), make(map[string]int)
+	for _, number := range distinct(numbers) {
+		names[number] = n.Name(number)
+		count[names[number]]++
+	}
+	var divisions []notify.KnownDivision
+	if len(count) < len(names) {
+		divisions, _ = notify.Divisions(n.view) // without them the office serves
+	}
+	for number, name := range names {
+		if count[name] == 1 {
+			continue
+		}
+		u, _ := n.view.Unit(number)
+		contact, _ := n.view.Contact(number)
+		place := cmp.Or(u.Org, number.String())
+		for _, d := range divisions {
+			if d.Code.Level() == warning.Township && d.Code.Contains(contact.Division) && d.Name != "" {
+				place = d.Name
+			}
+		}
+		names[number] = state.AsLabel(name + "（" + place + "）")
+	}
+	return names
 }
 
 // Members replaces each group by those of its members who can answer. Positions and units stay.

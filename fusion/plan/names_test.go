@@ -31,3 +31,20 @@ func TestADutyIsFoundAsOfficesWriteIt(t *testing.T) {
 		}
 	}
 }
+
+func TestNamesakesAreToldApart(t *testing.T) {
+	r, err := memstate.New()
+	for n, u := range map[fusion.Number]state.Unit{
+		10001: {Name: "王伟", Org: "古市镇"}, 10002: {Name: "王伟", Org: "玉岩镇"}, 10003: {Name: "李娜", Org: "古市镇"},
+	} {
+		u.Number, u.Kind = n, state.PersonUnit
+		err = cmp.Or(err, r.Do(command.UnitSet, u))
+	}
+	got, unread := state.Look(r, func(v *state.View) (map[fusion.Number]string, error) {
+		names, err := plan.NamesOf(v, nil)
+		return names.Apart([]fusion.Number{10001, 10002, 10003, 10003}), err
+	})
+	if err = cmp.Or(err, unread); err != nil || got[10001] != "王伟（古市镇）" || got[10002] != "王伟（玉岩镇）" || got[10003] != "李娜" {
+		t.Errorf("%v, %v", got, err)
+	}
+}

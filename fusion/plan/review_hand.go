@@ -73,7 +73,7 @@ func (h *manualReview) notices() error {
 		if !n.About.IsZero() {
 			continue // the system's own call to a superior
 		}
-		tally, err := h.view.NoticeTally(n.ID)
+		tally, err := h.view.NoticeTotals(n)
 		if err != nil {
 			return err
 		}
@@ -89,10 +89,11 @@ func (h *manualReview) notices() error {
 func (h *manualReview) orders() error {
 	list, err := state.Collect(h.view.RollCallsIn(state.RollCallSpan{From: h.exercise.Began}))
 	for _, r := range list {
-		if r, err = h.view.WholeOrder(r); err != nil {
+		if r, err = h.view.Account(r); err != nil {
 			return err
 		}
-		l := ReviewLine{Kind: "order", Title: r.Order, By: r.By, Due: r.Start, Asked: len(r.Called), Answered: r.Answered()}
+		l := ReviewLine{Kind: "order", Title: r.Order, By: r.By, Due: r.Start, Asked: r.Totals.Meant,
+			Answered: r.Totals.Confirmed}
 		if !r.IsOrder() {
 			l.Kind, l.Title = "roll_call", "点名"
 		}

@@ -22,6 +22,14 @@ type NoticeOp struct {
 
 	// Return is set if the notice goes back up to a site that has lost it in a restore.
 	Return *NoticeReturn `cbor:"8,keyasint,omitempty"`
+	// Call is set if the receiver is asked to call its own people of a call list.
+	Call *CallRequest `cbor:"9,keyasint,omitempty"`
+}
+
+// CallRequest names a site's members of a call list's groups, or says that the list has ended.
+type CallRequest struct {
+	Units []fusion.Number `cbor:"1,keyasint,omitempty"`
+	Ended NoticeEnd       `cbor:"2,keyasint,omitempty"`
 }
 
 // NoticeID returns the ID of the notice that the op carries.

@@ -70,7 +70,7 @@ func groupsOfUnit(s kv.Source, unit fusion.Number) (groups []fusion.Number) {
 // since no node keeps the list in memory then.
 type OrderConfirmation struct {
 	Order   fusion.ID   `json:"order"`   // the order's ID
-	Entries []RollEntry `json:"entries"` // who has confirmed, and How
+	Entries []RollEntry `json:"entries"` // who has confirmed, How, and Moved if Counted isn't 0
 }
 
 // HasList reports whether a message is the text of an order that has a list.

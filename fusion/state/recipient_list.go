@@ -166,29 +166,58 @@ func (v *View) OwnUnits(units []fusion.Number) ([]fusion.Number, error) {
 	})
 }
 
-// ForeignMembers lists the members at other sites of the groups that a notice names, if the notice stays here.
-func (v *View) ForeignMembers(n Notice) (foreign []Unit, _ error) {
-	if n.Kind != CallList && !n.Audience.NamedOnly {
-		return nil, nil
+// MembersElsewhere lists the members at other sites of the groups that a call list names, or a warning that stays here.
+// An order's call list has none, since each site calls its own people for an order.
+func MembersElsewhere(r kv.Source, n Notice) (foreign []Unit) {
+	if (n.Kind != CallList && !n.Audience.NamedOnly) || len(n.Audience.Groups) == 0 || !OrderOfCallList(r, n).IsZero() {
+		return nil
 	}
 	var members []fusion.Number
 	for _, group := range n.Audience.Groups {
-		list, err := v.Members(group)
-		if err != nil {
-			return nil, err
-		}
-		for _, m := range list {
-			members = append(members, m.Unit)
+		for _, k := range kv.Keys(r, table.Member.Of(group), kv.NoLimit) {
+			members = append(members, k.LastNumber())
 		}
 	}
-	slices.Sort(members)
-	return kv.Ask(v.r, func(r kv.Source) []Unit {
-		for _, number := range slices.Compact(members) {
-			if u, _ := UnitOrUnnamed(r, number); isForeignUnit(r, number) && !u.Revoked {
-				foreign = append(foreign, u)
-			}
+	for _, number := range SortedOnce(members) {
+		if u, _ := UnitOrUnnamed(r, number); isForeignUnit(r, number) && !u.Revoked {
+			foreign = append(foreign, u)
 		}
-		return foreign
+	}
+	return foreign
+}
+
+// ForeignMembers lists those of MembersElsewhere whom no list has: their site wasn't asked to call them, or hasn't said
+// that it does.
+func ForeignMembers(r kv.Source, n Notice) []Unit {
+	return slices.DeleteFunc(MembersElsewhere(r, n), func(u Unit) bool {
+		t, _ := kv.Get[SiteTally](r, SiteTallyKey(n.ID, u.Number.Site()))
+		return t.Listed > 0
+	})
+}
+
+// ForeignMembers is the function of that name as a query.
+func (v *View) ForeignMembers(n Notice) ([]Unit, error) {
+	return kv.Ask(v.r, func(r kv.Source) []Unit { return ForeignMembers(r, n) })
+}
+
+// WithForeignMembers completes the tally of a notice's lists by the members whom none of them has. They wait if their
+// site was asked, and are unreachable otherwise.
+func WithForeignMembers(r kv.Source, n Notice, t Tally) Tally {
+	for _, u := range ForeignMembers(r, n) {
+		if slices.Contains(n.Below, u.Number.Site()) {
+			t.Add(Tally{Listed: 1, MustConfirm: 1, ToCall: 1}, 1)
+		} else {
+			t.Add(Tally{Listed: 1, Unreachable: 1}, 1)
+		}
+	}
+	return t
+}
+
+// NoticeTotals counts everybody whom a notice addresses. Pages, logs and ledgers all show these figures.
+func (v *View) NoticeTotals(n Notice) (Tally, error) {
+	return kv.Ask(v.r, func(r kv.Source) Tally {
+		p, _ := kv.Get[ListProgress](r, ProgressKey(n.ID))
+		return WithForeignMembers(r, n, p.Total)
 	})
 }
 

@@ -45,6 +45,9 @@ type RollCall struct {
 	UntilCalledOff bool   `json:"until_called_off,omitempty"`
 	CalledOff      Millis `json:"called_off,omitempty"`    // when the order was called off
 	CalledOffBy    string `json:"called_off_by,omitempty"` // the user; empty: the end of its exercise
+
+	// Totals aren't stored: View.Account works them out. Events lack them, and so does a list with only your own entry.
+	Totals Totals `json:"totals,omitzero" cbor:"-"`
 }
 
 // To returns the groups that the roll-call is for, without groups that are patched to them. Another site's
@@ -85,6 +88,9 @@ type RollEntry struct {
 	Absent bool `json:"absent,omitempty"`
 	// Offline: no page of the person was connected when another site's order came. That site is told so.
 	Offline bool `json:"offline,omitempty"`
+	// Moved is the person's head count for an order: how many people they have moved to safety.
+	Moved   int    `json:"moved,omitempty"`
+	Counted Millis `json:"counted,omitempty"` // when Moved was given; 0: never
 	// UnreadText: a text of the person waits for a dispatcher. It isn't stored, so only lists have it, and no event.
 	UnreadText bool `json:"unread_text,omitempty" cbor:"-"`
 }
@@ -147,6 +153,7 @@ func (r RollCall) AsPayload() RollCall {
 	r.Called = slices.Clone(r.Called)
 	for i, e := range r.Called {
 		r.Called[i].Name, r.Called[i].How = AsLabel(e.Name), AsLabel(e.How)
+		r.Called[i].Moved, r.Called[i].Counted = 0, 0
 	}
 	return r
 }

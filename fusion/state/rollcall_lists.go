@@ -28,6 +28,9 @@ func (v *View) OrderCallLists(order fusion.ID) (lists []Notice, next fusion.ID, 
 	}
 }
 
+// MaxCallListRounds limits the call lists that are linked to one order. One lasts for up to a day.
+const MaxCallListRounds = 16
+
 // CallListID returns the ID of an order's call list. Rounds count from 0.
 func CallListID(order fusion.ID, round int) fusion.ID {
 	return order.Derive("call list " + strconv.Itoa(round))

@@ -226,6 +226,9 @@ func (r RollCall) UnlistedNow(s kv.Source) (units []fusion.Number) {
 	}
 	for _, group := range m.To {
 		for _, k := range kv.Keys(s, table.Member.Of(group), kv.NoLimit) {
+			if known[k.LastNumber()] {
+				continue
+			}
 			if u, _ := UnitOrUnnamed(s, k.LastNumber()); !u.Revoked {
 				add(u.Number)
 			}
@@ -302,8 +305,9 @@ func (v *View) WithoutDoubles(list []RollEntry) ([]RollEntry, error) {
 	return rows, err
 }
 
-// TakeAnswer copies another entry's answer, unless this one has its own.
+// TakeAnswer copies another entry's answer, unless this one has its own, and the later head count.
 func (e *RollEntry) TakeAnswer(from RollEntry) (taken bool) {
+	e.TakeCount(from)
 	if taken = from.State == RollAnswered && e.State != RollAnswered; taken {
 		e.State, e.At, e.How = from.State, from.At, from.How
 	}

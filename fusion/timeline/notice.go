@@ -84,10 +84,10 @@ func (p *reading) whyUncounted(n state.Notice, s state.SiteTally, came Millis) s
 	return ""
 }
 
-// addForeignMembers counts and names the members at other sites, to whom a call list doesn't go.
+// addForeignMembers counts and names the members at other sites, whom nobody has called for a call list.
 func (p *reading) addForeignMembers(n state.Notice, parent Item) {
 	foreign, err := p.view.ForeignMembers(n)
-	if p.note(err); len(n.Below) > 0 { // it changes a warning that their sites have
+	if p.note(err); n.Warning != nil && len(n.Below) > 0 { // it changes a warning that their sites have
 		return
 	}
 	parent.Coverage.Meant += len(foreign)

@@ -40,11 +40,10 @@ func (p *reading) addOrder(r state.RollCall, at Millis) {
 	if !p.has(at) && !p.filter.wants(Receipt) {
 		return
 	}
-	r, err := p.view.WholeOrder(r)
-	people, doublesErr := p.view.WithoutDoubles(r.Called)
-	p.note(cmp.Or(err, doublesErr))
+	r, err := p.view.Account(r)
+	p.note(err)
 	texts := p.textsOf(r, at)
-	for _, e := range people {
+	for _, e := range r.Called {
 		one := p.orderReceipt(x, r, e, texts[e.Unit])
 		x.Coverage.count(one.What)
 		p.addOwn(one)

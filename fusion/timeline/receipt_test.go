@@ -116,7 +116,7 @@ func TestACallListCountsOtherSitesMembersAndThoseWhoOnlyAnswered(t *testing.T) {
 	p.run(time.Minute)
 	reach := p.review(p.township).figures().Reaches[0]
 	wantText(t, "the list", []any{*reach.Item.Coverage, reach.Missed},
-		"[{2 1 0} [{2 县长 false other_site <nil>} {3 网格员 true has_answered <nil>}]]")
+		"[{2 1 0} [{0 松阳县 false silent_site <nil>} {2 县长 false other_site <nil>} {3 网格员 true has_answered <nil>}]]")
 }
 
 func TestASiteThatWasCutOffUntilAfterThePeriodIsNamed(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 )
 
 // callList has people called until each has confirmed (叫应). With a deadline, their superiors are told after
-// it. The step also waits for people of other sites, and its delivery names them as not called.
+// it. The step also waits for its groups' members at other sites, whom those sites call.
 func (w *stepWork) callList() error {
 	own, err := state.Look(w.steps.Record, func(v *state.View) ([]fusion.Number, error) { return v.OwnUnits(w.units) })
 	if err != nil {
@@ -36,7 +36,7 @@ func (w *stepWork) callList() error {
 }
 
 // groupsWithForeignMembers lists those of the step's groups that have members at other sites. A call list
-// that names these groups shows those members as not called.
+// that names these groups has their sites call them.
 func (w *stepWork) groupsWithForeignMembers(v *state.View) (groups []fusion.Number, _ error) {
 	for _, n := range w.to {
 		if kind, err := v.KindOf(n); err != nil {

@@ -59,10 +59,7 @@ func (w *stepWork) read(v *state.View) (err error) {
 	names.Opened(w.runSteps) // a step may also name the groups that earlier steps have opened
 	w.to, w.out.Missing = names.Find(w.step.Step)
 	w.members, w.units, w.group = names.Members(w.to), names.Units(w.to), names.Group(w.step.Step.Title)
-	w.names = make(map[fusion.Number]string)
-	for _, n := range slices.Concat(w.members, w.units) {
-		w.names[n] = names.Name(n)
-	}
+	w.names = names.Apart(slices.Concat(w.members, w.units))
 	return nil
 }
 

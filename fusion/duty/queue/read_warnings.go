@@ -11,29 +11,32 @@ import (
 
 func (r *reader) orders() error {
 	for order, err := range r.view.CurrentRollCalls(r.Now) {
+		if err == nil && order.IsOrder() {
+			order, err = r.view.Account(order)
+			r.addOrder(order)
+		}
 		if err != nil {
 			return err
-		}
-		if order.IsOrder() {
-			r.addOrder(order)
 		}
 	}
 	return nil
 }
 
 func (r *reader) addOrder(order state.RollCall) {
-	in := map[state.RollState]int{}
+	silent := 0
 	for _, e := range order.Called {
-		in[e.State]++
+		if e.State == state.RollSilent {
+			silent++
+		}
 	}
 	p := QueuePart{Kind: Standing, Object: OrderObject, Key: order.ID.String(), Since: order.Start, Words: order.Order,
-		Count: len(order.Called) - in[state.RollAnswered], Total: len(order.Called), Exercise: order.Exercise}
+		Count: order.Totals.Unconfirmed(), Total: order.Totals.Meant, Exercise: order.Exercise}
 	if order.End == 0 && p.Count > 0 {
 		p.Kind = Order
 	}
 	r.add(p)
-	if p.Kind == Order && in[state.RollSilent] > 0 {
-		p.Kind, p.Count = Overdue, in[state.RollSilent]
+	if p.Kind == Order && silent > 0 {
+		p.Kind, p.Count = Overdue, silent
 		r.add(p)
 	}
 }
@@ -73,13 +76,13 @@ func (r *reader) notices() error {
 }
 
 func (r *reader) addNotice(id fusion.ID) error {
-	tally, err := r.view.NoticeTally(id)
-	open := max(tally.ToCall, tally.Unreachable-tally.Withheld)
-	if err != nil || open+tally.Overdue == 0 {
-		return err
-	}
 	n, err := r.view.Notice(id)
 	if err != nil {
+		return err
+	}
+	tally, err := r.view.NoticeTotals(n)
+	open := max(tally.ToCall, tally.Unreachable-tally.Withheld)
+	if err != nil || open+tally.Overdue == 0 {
 		return err
 	}
 	p := QueuePart{Kind: Unconfirmed, Object: NoticeObject, Key: id.String(), Since: n.At, Words: n.Title,

@@ -100,6 +100,10 @@ func (s *Follower) applyEvent(e state.Event) {
 		if r, ok := e.Data.(state.Receipt); ok {
 			s.Orders.Signed(s.signedBy(r))
 		}
+	case "roll_call":
+		if r, ok := e.Data.(state.RollCall); ok {
+			s.Orders.Changed(r)
+		}
 	case "alert":
 		if a, ok := e.Data.(state.Alert); ok {
 			s.followAlert(a)

@@ -42,9 +42,14 @@ func (r *Reader) isCutOff(s fusion.Site) bool {
 		next := r.far.routes.Next.Get(s)
 		// No route counts on a thin link before it has been tried.
 		untried := r.live.Thin[next] && !r.far.routes.Reachable.Has(next)
-		return (!untried && !r.far.routes.Reachable.Has(s)) || r.live.CutOff[next]
+		return (!untried && !r.far.hasWayTo(s)) || r.live.CutOff[next]
 	}
 	return r.live.CutOff[s]
+}
+
+// hasWayTo reports whether letters go on to a site, maybe by a thin link further on that hasn't been tried.
+func (f *farSites) hasWayTo(s fusion.Site) bool {
+	return f.routes.Reachable.Has(s) || (f.routes.Open.Has(s) && !f.routes.Guessed.Has(s) && !f.routes.ByFiles.Has(s))
 }
 
 func (r *Reader) siteName(s fusion.Site) string {

@@ -76,6 +76,9 @@ func (l *list) summary(id fusion.ID, needsConfirmation bool) (Summary, error) {
 	peopleAtSite := make(map[fusion.Site]int) // people whose whole site isn't reached
 	for n, p := range l.people {
 		s.People.add(p.state, 1)
+		if needsConfirmation && p.state != Confirmed {
+			s.Unconfirmed = append(s.Unconfirmed, n)
+		}
 		if p.state == Unreachable && l.foreign(n) && l.sites[n.Site()].state == Unreachable {
 			peopleAtSite[n.Site()]++
 		} else if p.state == Unreachable {
@@ -96,6 +99,8 @@ func (l *list) summary(id fusion.ID, needsConfirmation bool) (Summary, error) {
 			s.Unreached = append(s.Unreached, x)
 		}
 	}
+	slices.Sort(s.Unconfirmed)
+	s.Unconfirmed = s.Unconfirmed[:min(len(s.Unconfirmed), state.MaxOrdered)]
 	slices.Sort(missed)
 	for _, n := range missed {
 		if l.admitName(&s) {

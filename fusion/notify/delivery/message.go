@@ -11,10 +11,20 @@ import (
 
 // Message summarises a message. Its recipients are the members of its groups, the former members for whom it is
 // still meant, and all others who have answered. For another site's message only our own people count, since
-// receipts go to the sender's site alone.
+// receipts go to the sender's site alone. An order's text and its call-off count the people of the order.
 func (r *Reader) Message(m state.Message) (Summary, error) {
+	if o, found := r.listOf(m.Order); found {
+		s, err := r.Order(o)
+		s.ID = m.ID
+		return s, err
+	}
 	l := r.newList()
 	l.addMessage(m)
+	if o, found := r.listOf(m.CallsOff); found {
+		o, err := r.view.Account(o)
+		l.keepError(err)
+		l.keepOnly(l.withPresentNumbers(o.Called))
+	}
 	return l.summary(m.ID, m.Sign)
 }
 

@@ -186,13 +186,25 @@ func (l *list) noteUnwarnedSite(s state.SentSite, why Reason) {
 	l.noteSite(s.Site, unreachable(why))
 }
 
-// addForeignMembers names the other sites' members of a notice's groups. Its own list leaves them out.
+// addForeignMembers adds the other sites' members of a notice's groups whom no list has.
 func (l *list) addForeignMembers(n state.Notice) {
 	foreign, err := l.view.ForeignMembers(n)
 	l.keepError(err)
 	for _, u := range foreign {
-		l.note(u.Number, unreachable(OtherSite))
+		l.note(u.Number, l.progressElsewhere(n, u.Number))
 	}
+}
+
+// progressElsewhere returns the progress of another site's member, whom that site may have been asked to call.
+func (l *list) progressElsewhere(n state.Notice, unit fusion.Number) progress {
+	x, listed, err := l.view.Recipient(n.ID, unit.Site(), unit)
+	switch l.keepError(err); {
+	case listed:
+		return l.progressOf(n, unit, x)
+	case slices.Contains(n.Below, unit.Site()) && n.Open():
+		return l.inTransit(n.ID, unit.Site())
+	}
+	return unreachable(OtherSite)
 }
 
 // addStalled counts the people at stalled sites as unreachable, and names those sites. A stalled site has

@@ -9,26 +9,30 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// Order summarises an order: everybody on its list, and all recipients of its message. That includes other
-// sites, and the members for whom the list has no room.
+// Order summarises an order. Its account says who was addressed and who has confirmed. Its message only adds how far
+// the words have come with the others, and with other sites.
 func (r *Reader) Order(o state.RollCall) (Summary, error) {
 	l := r.newList()
-	o, err := r.view.WholeOrder(o)
+	o, err := r.view.Account(o)
 	l.keepError(err)
 	o.Called = l.withPresentNumbers(o.Called)
 	if written := l.addOrderMessages(o); !written {
 		l.addUnwritten(o)
 	}
-	if o.End != 0 {
-		l.dropLatecomers(o)
-	}
+	l.keepOnly(o.Called)
 	l.addPatched(o)
 	signalOnly := l.signalOnly(o)
 	// Absent: this entry got no signal. Unheard: the signal wasn't played, or not completely.
+	byMessage := l.people
+	l.people = make(map[fusion.Number]progress, len(o.Called))
 	for _, e := range o.Called {
 		radioSystem := e.Unit == 0
+		text, listed := byMessage[e.Unit]
+		if text.state == Confirmed { // the signature came after the call-off, or is void
+			text.state = Delivered
+		}
 		p := progress{state: Sent} // the signal was played to them
-		switch _, listed := l.people[e.Unit]; {
+		switch {
 		case e.State == state.RollAnswered:
 			p.state = Confirmed
 		case e.Absent && strings.HasPrefix(e.Net, state.PartnerDeviceNet) && l.person(e.Unit).obstacle == Offline:
@@ -39,20 +43,23 @@ func (r *Reader) Order(o state.RollCall) (Summary, error) {
 			p = unreachable(OnlyRadio)
 			l.noteOther(0, e.Name, OnlyRadio)
 		case listed && (e.Absent || o.Unheard || l.mayHaveMissedSignal(o, e.Unit)):
-			continue // they heard no signal, so only the message's progress counts
+			p = text // they heard no signal, so only the message's progress counts
 		case e.Absent && l.person(e.Unit).obstacle != "":
 			p = unreachable(l.person(e.Unit).obstacle)
 		case e.Absent || o.Unheard:
 			p.state = Waiting
 		}
-		if radioSystem {
+		if listed && text.rank() > p.rank() {
+			p = text
+		}
+		if _, otherNet := l.people[e.Unit]; radioSystem || otherNet { // a gateway's unit may have several nets
 			l.countedOnly.add(p.state, 1)
 		} else {
 			l.note(e.Unit, p)
 		}
 	}
 	s, err := l.summary(o.ID, mustBeConfirmed)
-	s.SignalOnly = signalOnly
+	s.SignalOnly, s.Totals = signalOnly, o.Totals
 	return s, err
 }
 
@@ -91,12 +98,6 @@ func (l *list) addOrderMessages(o state.RollCall) (written bool) {
 		}
 		written = true
 		l.addMessage(m)
-		// addMessage takes a deleted group for a person. Drop that entry: o.Called has the group's members.
-		for _, n := range m.To {
-			if !slices.ContainsFunc(o.Called, state.RollEntry{Unit: n}.Same) {
-				delete(l.people, n)
-			}
-		}
 	}
 	// An empty group is no fault if the order is meant for people who can't join it.
 	if slices.ContainsFunc(o.Called, func(e state.RollEntry) bool { return e.Unit.InBook() || e.IsPartners() }) {
@@ -105,16 +106,23 @@ func (l *list) addOrderMessages(o state.RollCall) (written bool) {
 	return written
 }
 
-// dropLatecomers leaves out those who joined a group after the order's end. A list may lack other sites' people, and
-// earlier releases cut it at MaxRolled.
-func (l *list) dropLatecomers(o state.RollCall) {
-	meant := make(map[fusion.Number]bool, len(o.Called))
-	for _, e := range o.Called {
+// keepOnly leaves out those who aren't in an order's account, such as a dispatcher who reads along.
+func (l *list) keepOnly(account []state.RollEntry) {
+	meant := make(map[fusion.Number]bool, len(account))
+	for _, e := range account {
 		meant[e.Unit] = true
 	}
-	maps.DeleteFunc(l.people, func(n fusion.Number, _ progress) bool {
-		return !meant[n] && (o.ListIsFull() || (!l.foreign(n) && len(o.Called) != state.MaxRolled))
-	})
+	maps.DeleteFunc(l.people, func(n fusion.Number, _ progress) bool { return !meant[n] })
+}
+
+// listOf returns the order with a list that has an ID, if there is one.
+func (r *Reader) listOf(id fusion.ID) (_ state.RollCall, found bool) {
+	if id.IsZero() {
+		return state.RollCall{}, false
+	}
+	o, found, err := r.view.RollCall(id)
+	r.keepError(err)
+	return o, found && !o.IsPartners()
 }
 
 // addPatched names the sites at which people in patched groups haven't confirmed.

@@ -127,7 +127,11 @@ func (r *Reader) carriageProgress(c state.Carriage) progress {
 	if r.isOverdue(c) && !r.isCutOff(c.Site) {
 		return unreachable(NoReceipt)
 	}
-	return r.inTransit(c.Message, c.Site)
+	p := r.inTransit(c.Message, c.Site)
+	if p.state == Sent && r.isAboutToQueue(c) {
+		p.state = Waiting
+	}
+	return p
 }
 
 // inTransit is the progress of something that waits for a site's acknowledgement.

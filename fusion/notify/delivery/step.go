@@ -167,7 +167,9 @@ func (l *list) addAsked(s state.RunStep) {
 		case p.state == Confirmed && s.Step.Kind == state.TaskStep:
 			l.people[a.Number] = progress{state: Delivered}
 		case !listed && s.Step.Kind == state.CallStep && l.foreign(a.Number):
-			l.note(a.Number, unreachable(OtherSite))
+			n, err := l.view.Notice(cmp.Or(s.Result.Objects...))
+			l.keepError(err)
+			l.note(a.Number, l.progressElsewhere(n, a.Number))
 		case !listed && l.person(a.Number).obstacle != "":
 			l.note(a.Number, unreachable(l.person(a.Number).obstacle))
 		case !listed:

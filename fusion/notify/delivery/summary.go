@@ -138,22 +138,26 @@ type Summary struct {
 	Step  int       `json:"step,omitempty"` // for a plan's step; ID is then the run's
 	State State     `json:"state"`          // the worst of all people and sites
 	// NeedsConfirmation says that a delivery alone isn't enough.
-	NeedsConfirmation bool        `json:"needs_confirmation,omitempty"`
-	Done              bool        `json:"done"`           // all receipts have come; only then may it be shown in green
-	People            Counts      `json:"people"`         // counts the people who were meant
-	Sites             Counts      `json:"sites"`          // counts the sites that were meant
-	Unreached         []Unreached `json:"unreached"`      // sites first
-	More              int         `json:"more,omitempty"` // entries that Unreached leaves out
+	NeedsConfirmation bool         `json:"needs_confirmation,omitempty"`
+	Done              bool         `json:"done"`            // all receipts have come; only then may it be shown in green
+	People            Counts       `json:"people"`          // counts the people who were meant
+	Sites             Counts       `json:"sites"`           // counts the sites that were meant
+	Totals            state.Totals `json:"totals,omitzero"` // the same people as two figures, which every page shows
+	Unreached         []Unreached  `json:"unreached"`       // sites first
+	More              int          `json:"more,omitempty"`  // entries that Unreached leaves out
 	// Awaited names the sites behind thin links whose receipts, or whose people's, are still to come.
 	Awaited []Awaited `json:"awaited,omitempty"`
+	// Unconfirmed are the people and positions whose confirmation is awaited, up to 2000.
+	Unconfirmed []fusion.Number `json:"unconfirmed,omitempty"`
 	// SignalOnly names those who have confirmed an order's signal by a key, and given no receipt for its text.
 	SignalOnly []string `json:"signal_only,omitempty"`
 	// Ended says that a step's warning was lifted or has expired, so nobody needs to pass it on.
 	Ended state.NoticeEnd `json:"ended,omitempty"`
 }
 
-// conclude sets State and Done. A site never confirms for its people, so its arrival is all that counts.
+// conclude sets Totals, State and Done. A site never confirms for its people, so its arrival is all that counts.
 func (s *Summary) conclude() {
+	s.Totals = state.Totals{Meant: s.People.Meant(), Confirmed: s.People.Confirmed}
 	switch people, sites := s.People, s.Sites; {
 	case len(s.Unreached)+s.More+people.Unreachable+sites.Unreachable > 0:
 		s.State = Unreachable

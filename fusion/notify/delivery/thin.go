@@ -2,6 +2,7 @@ package delivery
 
 import (
 	"cmp"
+	"sync"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/tree"
@@ -25,6 +26,40 @@ const (
 	Left
 )
 
+// Departures remembers the letters that have left by a thin link. A queue takes one back to repeat it, but a sender
+// must never read that it hasn't left. The zero value is ready for use.
+type Departures struct {
+	mu            sync.Mutex
+	recent, older map[Letter]bool
+}
+
+// maxDepartures is more than a thin link carries in a day.
+const maxDepartures = 4096
+
+// Forward changes the queues' stages, so that none is behind what was seen before.
+func (d *Departures) Forward(stages map[Letter]Stage) map[Letter]Stage {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.recent == nil || len(d.recent) >= maxDepartures {
+		d.recent, d.older = make(map[Letter]bool), d.recent
+	}
+	for letter, stage := range stages {
+		if stage == Left || d.recent[letter] || d.older[letter] {
+			stages[letter], d.recent[letter] = Left, true
+		}
+	}
+	return stages
+}
+
+// queueDelay is how long a new item may take to stand in a thin link's queue.
+const queueDelay = state.Millis(3000)
+
+// isAboutToQueue reports whether an item is too new for the queue of the only link, a thin one, to know of it.
+func (r *Reader) isAboutToQueue(c state.Carriage) bool {
+	next := cmp.Or(r.farSites().routes.Next.Get(c.Site), c.Site)
+	return r.live.Thin[next] && r.live.Now-c.At < queueDelay && r.stageOf(c.Message, c.Site) == 0
+}
+
 // thinReceiptTimeout is receiptTimeout for a site beyond a thin link, across which no news of a cut comes. A card
 // returns the sum of the receipts once in ten minutes.
 const thinReceiptTimeout = state.Millis(15 * 60_000)
@@ -40,7 +75,7 @@ func (r *Reader) stageOf(item fusion.ID, s fusion.Site) Stage {
 // isBehindThinLink reports whether a message may take many minutes to a site, although nothing is wrong.
 func (r *Reader) isBehindThinLink(s fusion.Site) bool {
 	routes := &r.farSites().routes
-	return (r.live.Thin[cmp.Or(routes.Next.Get(s), s)] || routes.Reachable.Has(s)) && !routes.Fast.Has(s)
+	return (r.live.Thin[cmp.Or(routes.Next.Get(s), s)] || r.far.hasWayTo(s)) && !routes.Fast.Has(s)
 }
 
 // isOverdue reports whether a site's receipt should have come. The way may look sound, but a leaf isn't told of far

@@ -50,7 +50,7 @@ type Facts struct {
 	Notice  state.Notice
 	Tally   state.Tally
 	People  []Person
-	Foreign []state.Unit // members of the notice's groups at other sites, whom it doesn't reach
+	Foreign []state.Unit // members of the notice's groups at other sites, whom nobody calls. Tally counts them
 	Sites   []state.SiteTally
 	Silent  []SilentSite
 	Stalled []state.StalledSite

@@ -18,7 +18,7 @@ func stormNight() evidence.CallLedger {
 	byCall := state.Proof{At: at + 9000, Means: state.ByCall}
 	f := evidence.Facts{
 		Notice: state.Notice{Kind: state.CallList, Title: "转移", Exercise: "防汛演练", At: at, Listed: at},
-		Site:   state.Site{Number: 1, Name: "松阳"}, Tally: state.Tally{Listed: 6, Unreachable: 1},
+		Site:   state.Site{Number: 1, Name: "松阳"}, Tally: state.Tally{Listed: 7, Unreachable: 2},
 		Sites:   []state.SiteTally{{Site: 2, Name: "古市", Came: at, Tally: state.Tally{Listed: 3}}},
 		Silent:  []evidence.SilentSite{{SentSite: state.SentSite{Site: 3, Name: "玉岩"}, Reason: "link_down"}},
 		Foreign: []state.Unit{{Number: 9, Name: "外站"}},

@@ -72,12 +72,12 @@ func content(n state.Notice) string {
 // totals counts everybody who was meant, whatever the selection is.
 func (f *Facts) totals() string {
 	t := f.Tally
-	unreachable := t.Unreachable - t.Withheld + len(f.Foreign)
+	unreachable := t.Unreachable - t.Withheld
 	for _, s := range f.Stalled {
 		unreachable += s.People
 	}
 	return fmt.Sprintf("应通知 %d 人（须确认 %d 人），已送达 %d 人，已确认 %d 人，超时未确认 %d 人，无法送达 %d 人",
-		t.Listed+len(f.Foreign), t.MustConfirm, t.Delivered, t.Confirmed, t.Overdue, unreachable) +
+		t.Listed, t.MustConfirm, t.Delivered, t.Confirmed, t.Overdue, unreachable) +
 		when(t.Withheld > 0, fmt.Sprintf("，另有预警生效而未告知 %d 人", t.Withheld))
 }
 
@@ -89,7 +89,7 @@ func (f *Facts) caveats() string {
 			uncounted = append(uncounted, s.Name)
 		}
 	}
-	unnamed := f.Tally.Listed - len(f.People)
+	unnamed := f.Tally.Listed - len(f.People) - len(f.Foreign)
 	return join("；",
 		when(len(uncounted) > 0, join("、", uncounted...)+" 没有回报，那里的人员未计入"),
 		when(f.Selection == Selection{} && unnamed > 0, fmt.Sprintf("下级站点还有 %d 人的名单没有传来", unnamed)),

@@ -85,6 +85,7 @@ func (g *Giver) signalled(e talk.FloorEvent) {
 	switch talk.Kind(e.Kind) {
 	case talk.Granted:
 		g.noteSignal(e.Burst, e.Talk.Group, g.deps.Now())
+		g.speeches.replace([]fusion.Number{e.Talk.Group}, nil)
 	case ended:
 		// If the signal's start was missed, date it back so that presses count from now on.
 		over := g.noteSignal(e.Burst, e.Talk.Group, g.deps.Now().Add(-reactionTime)).done

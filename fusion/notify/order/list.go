@@ -53,6 +53,7 @@ type order struct {
 
 	lastReminder map[fusion.Number]state.Millis // when each group heard its latest reminder
 	latecomers   map[fusion.Number]bool         // units whose telephone came after the signal
+	hasWords     map[listener]bool              // the telephones and radios to which it was read out
 }
 
 func newOrder(r state.RollCall, groups ...fusion.Number) *order {
@@ -61,7 +62,7 @@ func newOrder(r state.RollCall, groups ...fusion.Number) *order {
 		fromOtherSite: r.Site != 0, exercise: r.Exercise, answersFrom: time.UnixMilli(int64(r.Start)).Add(reactionTime),
 		reminded: make(map[listener]time.Time), stopReminder: make(map[fusion.Number]context.CancelFunc),
 		lastReminder: make(map[fusion.Number]state.Millis), latecomers: make(map[fusion.Number]bool),
-		messages: state.OrderMessageIDs(r.ID),
+		messages: state.OrderMessageIDs(r.ID), hasWords: make(map[listener]bool),
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/clock"
 	"github.com/guantong-net/guantong/fusion/switchboard"
@@ -60,6 +61,11 @@ type Deps struct {
 	Telephoned func(state.RollCall) map[fusion.Number]state.RollEntry
 	// SpareCalls takes those who have confirmed an order off its call list. It may be nil.
 	SpareCalls func(context.Context, state.RollCall) error
+	// Announcer reads an order's words out. It may be nil, and so may the next two.
+	Announcer notify.Announcer
+	Shared    func(group fusion.Number) bool // other sites hear the group
+	// CallOffWords returns what a group is told of a call-off, or "" if the giver's site reads it out for us.
+	CallOffWords func(r state.RollCall, group fusion.Number) string
 	// Orphan reports whether the given node has failed, and this node should take over its lists.
 	Orphan func(node string) bool
 	// Offline reports whether a unit has an account, but no connected page. It may be nil.
@@ -78,6 +84,8 @@ type Deps struct {
 type Giver struct {
 	cfg  Config
 	deps Deps
+
+	speeches speeches
 
 	pastMu   sync.Mutex
 	past     []state.RollCall // Deps.Recent at pastRead
@@ -381,6 +389,9 @@ func (g *Giver) Reached(id fusion.ID, by switchboard.User, who state.RollEntry) 
 	who.How = state.RollByWord + by.Name
 	if who.Unit != 0 && who.Unit == by.Unit {
 		who.How = state.RollBySignature
+	}
+	if who.Counted != 0 && g.deps.ConfirmLate != nil { // only the record keeps head counts
+		return g.confirmLate(id, by.Name, who)
 	}
 	err := g.change(id, func(r *state.RollCall) {
 		for i, e := range r.Called {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/notify/order"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/switchboard"
@@ -64,6 +65,7 @@ type site struct {
 	radios   []state.RollEntry
 
 	storeTakes time.Duration
+	announcer  announcer
 }
 
 func (s *site) newID() fusion.ID {
@@ -105,12 +107,14 @@ func (s *site) run(t *testing.T) (stop func()) {
 			members := append([]fusion.Number{10001, 10002, 10004}, s.joined...)
 			return map[fusion.Number][]fusion.Number{group: members, patched: {10004, 10005}}[n]
 		},
-		Radios:   func([]fusion.Number) []state.RollEntry { return s.radios },
-		UnitOf:   func(user string) fusion.Number { return map[string]fusion.Number{"chief": 10001}[user] },
-		Orphan:   func(node string) bool { return node == "" },
-		Exercise: s.presentExercise,
-		Write:    func(context.Context, fusion.ID, switchboard.User, []fusion.Number, state.RollCall) error { return nil },
-		Find:     func(id fusion.ID) (state.RollCall, bool, error) { return s.list(id), !s.list(id).ID.IsZero(), nil },
+		Radios:       func([]fusion.Number) []state.RollEntry { return s.radios },
+		UnitOf:       func(user string) fusion.Number { return map[string]fusion.Number{"chief": 10001}[user] },
+		Orphan:       func(node string) bool { return node == "" },
+		Exercise:     s.presentExercise,
+		Announcer:    &s.announcer,
+		CallOffWords: func(r state.RollCall, _ fusion.Number) string { return notify.CallOffText(r) },
+		Write:        func(context.Context, fusion.ID, switchboard.User, []fusion.Number, state.RollCall) error { return nil },
+		Find:         func(id fusion.ID) (state.RollCall, bool, error) { return s.list(id), !s.list(id).ID.IsZero(), nil },
 		Past: func() (all []state.RollCall, _ error) {
 			s.mu.Lock()
 			defer s.mu.Unlock()

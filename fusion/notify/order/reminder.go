@@ -62,6 +62,7 @@ func (g *Giver) remind(ctx context.Context, group fusion.Number, o *order) {
 		if needsReminder(o.snapshot(), seats) {
 			if !g.yieldsToRealOrder(o, group, seats) {
 				g.playReminder(ctx, group, o, seats)
+				g.speakOrder(ctx, group, o)
 			}
 			sinceReminder = 0
 		}

@@ -96,6 +96,7 @@ func (g *Giver) signalIn(group fusion.Number, o *order, leg *signalLeg, seat tal
 			o.update(func(r *state.RollCall) { r.Unheard = true })
 		}
 		seat.Release()
+		g.running.Go(func() { g.speakOrder(ctx, group, o) })
 	})
 }
 

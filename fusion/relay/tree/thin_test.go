@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify/delivery"
+	"github.com/guantong-net/guantong/fusion/people/presence"
 	"github.com/guantong-net/guantong/fusion/relay/compact/text"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -322,6 +324,50 @@ func TestACardThatIsHeardIsNotCalledSilentForOneLateAnswer(t *testing.T) {
 		v.run(time.Minute)
 		if routes, _ := v.Sites[dark].State().Routes(); !routes.Reachable.Has(valleyCounty) {
 			t.Fatalf("the county counts as cut off after %d minutes", minute+1)
+		}
+	}
+}
+
+func TestAMessageBehindAnotherSitesUntriedThinLinkIsOnItsWay(t *testing.T) {
+	v := newValley(t)
+	sender := v.Sites[city].State()
+	if routes, _ := sender.Routes(); routes.Reachable.Has(dark) {
+		t.Fatal("the thin link counts as tried")
+	}
+	id := v.flash(city)
+	m, _ := v.Sites[city].State().Message(id)
+	s, err := delivery.NewReader(v.Sites[city].State(),
+		delivery.Live{Now: m.At, Presence: func(fusion.Number) (e presence.Entry) { return e }}).Message(m)
+	if err != nil || s.Sites.Unreachable > 0 || len(s.Awaited) != 1 || s.Awaited[0].Site != dark {
+		t.Errorf("%+v, %v", s, err)
+	}
+	v.wantShown(dark, id, 3)
+}
+
+func TestAVouchedCopyThatNobodyCanReadHasNotArrived(t *testing.T) {
+	for name, spoil := range map[string]func(*op.Op){
+		"refused": func(o *op.Op) { o.Version = 0 },
+		"waiting for its group": func(o *op.Op) {
+			o.Payload, _ = op.MarshalPayload(map[int]any{1: fusion.NewNumber(valleyCounty, 1),
+				3: []fusion.Number{fusion.NewNumber(lit, 777)}, 4: "平安"})
+		},
+	} {
+		v := newValley(t)
+		carriage := func(id fusion.ID) state.CarriageState {
+			list, _ := v.Sites[valleyCounty].State().Carriages(id)
+			return list[slices.IndexFunc(list, func(c state.Carriage) bool { return c.Site == dark })].State
+		}
+		v.down.Lose = func() bool { return true } // so that only the spoilt copy comes
+		id := v.flash(valleyCounty)
+		spoilt := v.forgery(id, valleyCounty)
+		spoil(&spoilt)
+		v.vouch(valleyCounty, dark, spoilt)
+		if v.run(5 * time.Minute); carriage(id) != state.RefusedThere {
+			t.Errorf("a copy that is %s counts as %s", name, carriage(id))
+		}
+		v.mendFibre()
+		if v.wantShown(dark, id, 1); carriage(id) != state.Arrived {
+			t.Errorf("after a copy that was %s, the signed message counts as %s", name, carriage(id))
 		}
 	}
 }

@@ -29,6 +29,8 @@ var opFieldsSince = map[string]uint32{
 	"op 26 12":     state.ClusterVersion, // not sent to release 0.4: see sourcesOf
 	"op 27 8":      state.ClusterVersion,
 	"op 105 1 3 5": state.ClusterVersion,
+	"op 86 7":      state.ClusterVersion,
+	"op 60 9":      state.ClusterVersion,
 	"op 155":       state.ClusterVersion,
 	"op 145 4":     state.ClusterVersion,
 	"op 145 5":     state.ClusterVersion,

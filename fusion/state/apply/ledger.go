@@ -113,6 +113,9 @@ func (c *Change) refuseOp(o *op.Op, tried *Change, refusal *fusion.Error) {
 	inner.storeResult(state.Result{Fault: uint8(refusal.Fault), Reason: refusal.Reason, Detail: refusal.Detail})
 	inner.tellRefused(o, refusal)
 	c.tellMessageRefused(o)
+	if o.Type == op.CircularVouched {
+		c.tellUnshown(o.Inside())
+	}
 	c.auditRefusedOp(o, refusal)
 }
 

@@ -150,7 +150,7 @@ func CallOffRule() state.CallRule {
 // TelephonedFor lists a site's people whom an order's call lists have tried to text or call. Failed attempts count too,
 // since they may have reached somebody without our knowing.
 func TelephonedFor(s kv.Source, order fusion.ID, site fusion.Site) (units []fusion.Number) {
-	for round := range maxCallListRounds {
+	for round := range state.MaxCallListRounds {
 		kv.Each(s, state.ListKey(state.CallListID(order, round), state.RecipientTag), nil, kv.Ascending,
 			func(_ kv.Key, x state.Recipient) bool {
 				if x.Site == site && x.Texts+x.Calls > 0 {

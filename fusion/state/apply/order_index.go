@@ -70,7 +70,7 @@ func (c *Change) linkOrder(r state.RollCall) {
 			c.Set(callOffLinkKey(state.CallOffID(r.ID, i)), r.ID[:])
 		}
 	}
-	for round := range maxCallListRounds {
+	for round := range state.MaxCallListRounds {
 		if list := state.CallListID(r.ID, round); inForce || kv.Has(c, state.NoticeKey(list)) {
 			c.Set(state.CallListLinkKey(list), r.ID[:])
 		}
@@ -139,7 +139,7 @@ func (c *Change) forgetRollCall(r state.RollCall) {
 		for i, id := range state.OrderMessageIDs(r.ID) {
 			c.Delete(orderLinkKey(id), callOffLinkKey(state.CallOffID(r.ID, i)))
 		}
-		for round := range maxCallListRounds {
+		for round := range state.MaxCallListRounds {
 			c.Delete(state.CallListLinkKey(state.CallListID(r.ID, round)))
 		}
 	}

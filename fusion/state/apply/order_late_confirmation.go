@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -14,7 +15,7 @@ import (
 // ends after a while, but the order stands, which means that it must be obeyed, until it is called off or lapses. This
 // file ticks off late confirmations: those that come after the calling has ended.
 
-// confirmStandingOrder ticks people off on the list of an order that still stands.
+// confirmStandingOrder ticks people off on the list of an order that still stands, and takes their head counts.
 func (c *Change) confirmStandingOrder(x state.OrderConfirmation) error {
 	c.Target = x.Order.String()
 	old, _ := state.FindRollCall(c, x.Order)
@@ -26,7 +27,7 @@ func (c *Change) confirmStandingOrder(x state.OrderConfirmation) error {
 	}
 	called := slices.Clone(old.Called)
 	for _, e := range x.Entries {
-		if err := state.CheckLabel("confirmation", e.How); err != nil {
+		if err := cmp.Or(state.CheckLabel("confirmation", e.How), checkCount(e.Moved)); err != nil {
 			return err
 		}
 		i := slices.IndexFunc(called, e.Same)
@@ -34,6 +35,9 @@ func (c *Change) confirmStandingOrder(x state.OrderConfirmation) error {
 			return refuse.Missing("not_on_the_list", "they are not on the order's list")
 		}
 		called[i].TakeAnswer(state.RollEntry{State: state.RollAnswered, At: c.At(), How: e.How})
+		if e.Counted != 0 {
+			c.setCount(&called[i], e.Moved)
+		}
 	}
 	c.saveLateConfirmations(old, called)
 	return nil

@@ -29,6 +29,7 @@ type orderOp struct {
 	// Only the other site sets these.
 	Offline []fusion.Number `cbor:"5,keyasint,omitempty"`
 	Patched int             `cbor:"6,keyasint,omitempty"` // see Carriage.Patched
+	Counts  []countOp       `cbor:"7,keyasint,omitempty"`
 }
 
 type confirmationOp struct {
@@ -89,6 +90,9 @@ func (c *Change) orderFor(r state.RollCall, dest fusion.Site) orderOp {
 		if e.Offline {
 			x.Offline = append(x.Offline, e.Unit)
 		}
+		if e.Counted != 0 && !r.GivenHere() && !MayRun04(c, dest) {
+			x.Counts = append(x.Counts, countOp{Unit: e.Unit, Moved: e.Moved, Counted: e.Counted})
+		}
 	}
 	return x
 }
@@ -106,7 +110,7 @@ func (c *Change) shareOrder(old, r state.RollCall) {
 	for _, s := range sites {
 		before, after := c.orderFor(oldPart(s), s), c.orderFor(part(s), s)
 		samePeople := slices.Equal(before.Confirmed, after.Confirmed) && slices.Equal(before.Offline, after.Offline) &&
-			before.Patched == after.Patched
+			before.Patched == after.Patched && slices.Equal(before.Counts, after.Counts)
 		// The site may have had nobody to list, or have sent a confirmation before we knew of the member.
 		hasNewMembers := r.GivenHere() && before.Start != 0 && len(part(s).Called) > len(oldPart(s).Called)
 		switch {
@@ -193,12 +197,15 @@ func (c *Change) takeOrder(x orderOp, o *op.Op, _ uint64) error {
 }
 
 func (x orderOp) check() error {
-	if len(x.Confirmed) > state.MaxOrdered || len(x.Offline) > state.MaxOrdered {
+	if len(x.Confirmed) > state.MaxOrdered || len(x.Offline) > state.MaxOrdered || len(x.Counts) > state.MaxOrdered {
 		return refuse.Bad("bad_payload", "an order's list has at most %d entries", state.MaxOrdered)
 	}
 	err := state.CheckLabel("end of an order", string(x.Cause))
 	for _, a := range x.Confirmed {
 		err = cmp.Or(err, state.CheckLabel("confirmation", a.How))
+	}
+	for _, count := range x.Counts {
+		err = cmp.Or(err, checkCount(count.Moved))
 	}
 	return err
 }
@@ -258,6 +265,7 @@ func (c *Change) changeOrder(r state.RollCall, x orderOp, peopleSite, from fusio
 		}
 		r.Called[i].State, r.Called[i].At, r.Called[i].How = state.RollAnswered, a.At, a.How
 	}
+	takeCounts(r, x.Counts, from)
 	if x.Cause != "" && r.End == 0 {
 		r.End, r.Cause = c.At(), x.Cause
 	}

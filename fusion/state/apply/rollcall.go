@@ -28,6 +28,7 @@ func RollCallSubject() Subject {
 			},
 			command.OrderConfirm: OnCommand[state.OrderConfirmation]{
 				Run: (*Change).confirmStandingOrder, Class: Holdable, Reserve: UseWholeReserve,
+				UsesNew: confirmationUsesNew,
 			},
 		},
 		Events: Events{"roll_call": EventOf[state.RollCall]},
@@ -45,7 +46,7 @@ func RollCallSubject() Subject {
 }
 
 func rollCallUsesNew(r state.RollCall) bool {
-	return r.Came != 0
+	return r.Came != 0 || slices.ContainsFunc(r.Called, hasCount)
 }
 
 // setRollCall stores the progress of a roll-call. After its end it can't change.

@@ -12,9 +12,6 @@ import (
 // A call list is a notice that texts and rings the people who haven't confirmed an order. This file carries their
 // confirmations over to the order's own list. It also deals with people for whom that list has no room.
 
-// maxCallListRounds limits the call lists that are linked to one order. Dispatchers start one or two.
-const maxCallListRounds = 16
-
 // SignByCallLists passes the confirmations among some stored findings on to the orders of their call lists.
 func (c *Change) SignByCallLists(findings []state.Finding) {
 	orders := make(map[fusion.ID]state.RollCall) // by notice
@@ -62,7 +59,7 @@ func (c *Change) tickOffCallLists(order state.RollCall) {
 		return
 	}
 	site := c.Self().Number
-	for round := range maxCallListRounds {
+	for round := range state.MaxCallListRounds {
 		list := state.CallListID(order.ID, round)
 		if !kv.Has(c, state.NoticeKey(list)) {
 			continue

@@ -28,11 +28,23 @@ func (c *Change) takeVouched(x state.VouchedOp, o *op.Op, _ uint64) error {
 			return err
 		}
 		c.deliverVouched(inner, o.Origin)
+		c.tellUnshown(inner)
 	}
 	if inner.Origin == o.Origin && state.TreeOf(c).Within(o.Origin, self) {
 		c.passOnVouched(x)
 	}
 	return nil
+}
+
+// tellUnshown tells the author of a vouched message if nobody here can read it: its copy was refused, or waits for its
+// group. Our acknowledgement would count as its arrival. That is taken back once the message is shown.
+func (c *Change) tellUnshown(inner *op.Op) {
+	if !state.IsUpgraded(c) || kv.Has(c, table.Done.OfID(inner.ID)) || kv.Has(c, toldRefusedKey(inner)) {
+		return
+	}
+	if inner.Origin != c.Self().Number && c.tellMessageRefused(inner) {
+		c.Set(toldRefusedKey(inner), kv.Present)
+	}
 }
 
 // AssumeSender shows a member's text or call for help under its sender's number until the name comes. The name may have

@@ -1360,6 +1360,7 @@ export interface GivenOrder {
   until_called_off?: boolean
   called_off?: number
   called_off_by?: string
+  totals?: Totals
   unrecorded?: boolean
 }
 
@@ -3719,6 +3720,7 @@ export interface RollCall {
   until_called_off?: boolean
   called_off?: number
   called_off_by?: string
+  totals?: Totals
 }
 
 /** state.RollEnd */
@@ -3736,6 +3738,8 @@ export interface RollEntry {
   how?: string
   absent?: boolean
   offline?: boolean
+  moved?: number
+  counted?: number
   unread_text?: boolean
 }
 
@@ -4549,9 +4553,11 @@ export interface Summary {
   done: boolean
   people: Counts
   sites: Counts
+  totals?: Totals
   unreached: Unreached[]
   more?: number
   awaited?: Awaited[]
+  unconfirmed?: Num[]
   signal_only?: string[]
   ended?: NoticeEnd
 }
@@ -5030,6 +5036,14 @@ export type TimelineSubject = 'incident' | 'response' | 'exercise' | 'period'
 export interface TokenReply {
   token: string
   expires?: number
+}
+
+/** state.Totals */
+export interface Totals {
+  meant: number
+  confirmed: number
+  moved?: number
+  reporters?: number
 }
 
 /** state.TrackPoint */

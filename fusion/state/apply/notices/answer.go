@@ -37,6 +37,7 @@ func noteAnswers(c *apply.Change, x state.Answering) error {
 		return refuse.Missing("not_a_recipient", "unit %s isn't among this site's recipients of the notice", x.Unit)
 	}
 	answerParallelWarnings(c, n, x.Unit, answers)
+	c.CountByCallList(n, x)
 	return nil
 }
 

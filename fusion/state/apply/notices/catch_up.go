@@ -257,7 +257,7 @@ func changesItsOwn(c *apply.Change, n state.Notice, from fusion.Site) (own bool)
 // wasSentBeforeMove lets a site that is no longer below us answer a notice of ours.
 func wasSentBeforeMove(c *apply.Change, notice fusion.ID, s fusion.Site) bool {
 	n, _ := kv.Get[state.Notice](c, state.NoticeKey(notice))
-	return state.TreeOf(c).Members.Has(s) && slices.Contains(n.Below, s)
+	return (n.Kind == state.CallList || state.TreeOf(c).Members.Has(s)) && slices.Contains(n.Below, s)
 }
 
 // nameSitesOutside counts the sites as not reached that lie in our division and in our own warning's area, but not below

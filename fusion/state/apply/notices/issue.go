@@ -36,6 +36,9 @@ func addNotice(c *apply.Change, x state.Notice) error {
 	if err := checkNamed(c, n.Audience); err != nil {
 		return err
 	}
+	if order := state.OrderOf(c, n); order.CalledOff != 0 && state.IsUpgraded(c) { // the call-off has just come
+		return refuse.Conflict("roll_call_over", "the order is called off")
+	}
 	old, there := kv.Get[state.Notice](c, state.NoticeKey(n.ID))
 	distributedHere := there && old.Watched == 0
 	if distributedHere {
@@ -65,6 +68,7 @@ func BeginNotice(c *apply.Change, n, old state.Notice) {
 		}
 		sendDown(c, &n, earlier)
 	}
+	askSitesToCall(c, &n)
 	SaveNotice(c, n)
 	nameSitesOutside(c, n)
 	followEscalated(c, n, earlier) // tells the parent site, if it watches an earlier message
@@ -84,6 +88,7 @@ func endNotice(c *apply.Change, x state.NoticeEnding) error {
 	}
 	n.Ended, n.Cause = c.At(), x.Cause
 	closeNotice(c, n)
+	endCallsElsewhere(c, n)
 	if x.Cause == state.NoticeExpired && warnedAnybody(c, n) {
 		// "Warning expired: …", "Please keep watching for new warnings."
 		BeginNotice(c, state.Notice{ID: n.ID.Derive("expiry"), Kind: state.WarningExpired, Title: expiryTitle(c, n),

@@ -105,7 +105,11 @@ func (l *recipientList) close() {
 	if len(l.progress.Uplinks) > 0 {
 		c.Set(unreportedKey(id), kv.Present)
 	}
-	c.Emit("notice_progress", id.String(), state.NoticeProgress{Notice: id, Tally: l.progress.Total, Recipients: l.changed})
+	totals := l.progress.Total
+	if state.IsUpgraded(c) {
+		totals = state.WithForeignMembers(c, l.notice, totals)
+	}
+	c.Emit("notice_progress", id.String(), state.NoticeProgress{Notice: id, Tally: totals, Recipients: l.changed})
 	if len(l.concerned) > 0 {
 		slices.Sort(l.concerned)
 		c.Emit("own_notice", id.String(), state.Concerned{Notice: id, Units: slices.Compact(l.concerned)})

@@ -133,6 +133,8 @@ func takeNotice(c *apply.Change, x state.NoticeOp, o *op.Op, _ uint64) error {
 	}
 	old, there := kv.Get[state.Notice](c, state.NoticeKey(n.ID))
 	switch {
+	case x.Call != nil:
+		return takeCallList(c, n, old, *x.Call, o.Origin)
 	case n.Warning != nil && x.Return == nil &&
 		(slices.Contains(state.SitesAbove(c, self), o.Origin) || changesItsOwn(c, n, o.Origin)):
 		takeFromAbove(c, n, old, o.Origin)

@@ -101,6 +101,8 @@ func noticeAgain(c *apply.Change, n state.Notice, dest fusion.Site) {
 	above := slices.Contains(n.Above, dest)
 	down := !above
 	switch {
+	case n.Kind == state.CallList && slices.Contains(n.Below, dest):
+		sendCallList(c, n, dest, membersBySite(c, n)[dest])
 	case down && state.Owes(c, dest, noticeRef(n.ID)): // endedAgain has sent it
 	case n.Open() || n.Kind == state.WarningCancelled || above:
 		sendNotice(c, n, []fusion.Site{dest})

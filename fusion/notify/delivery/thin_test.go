@@ -1,0 +1,40 @@
+package delivery_test
+
+import (
+	"testing"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify/delivery"
+	"github.com/guantong-net/guantong/fusion/people/presence"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/rulebook"
+)
+
+func TestAMessageOnAThinLinkNeverGoesBackToWaiting(t *testing.T) {
+	s := newSite(t)
+	s.enrol(2, "镇")
+	s.do(command.GroupShare, state.GroupSharing{Group: group, Sites: []fusion.Site{2}})
+	v := rulebook.Current.View(s)
+	m, _ := v.Message(s.post(false, group))
+	var departures delivery.Departures
+	for i, c := range []struct {
+		stage delivery.Stage
+		want  delivery.State
+	}{
+		{0, delivery.Waiting}, // the queue doesn't have it yet
+		{delivery.InLine, delivery.Waiting},
+		{delivery.Left, delivery.Sent},
+		{delivery.InLine, delivery.Sent}, // it is to be repeated
+	} {
+		stages := make(map[delivery.Letter]delivery.Stage)
+		if c.stage != 0 {
+			stages[delivery.Letter{Item: m.ID, Neighbour: 2}] = c.stage
+		}
+		live := delivery.Live{Now: m.At + state.Millis(i)*1000, Thin: map[fusion.Site]bool{2: true},
+			Stages: departures.Forward(stages), Presence: func(fusion.Number) (e presence.Entry) { return e }}
+		if got := s.summary(delivery.NewReader(v, live), m.ID).State; got != c.want {
+			t.Errorf("step %d is %s, want %s", i, got, c.want)
+		}
+	}
+}
