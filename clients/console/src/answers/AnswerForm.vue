@@ -2,7 +2,7 @@
 import { computed, ref } from 'vue'
 import { levelOf, levels } from '../warnings/division'
 import type { Answers, Statement } from '../wire/types'
-import { answerWords as w, statementOf, wordsOf } from './words'
+import { answerWords as w, peopleIn, statementOf, wordsOf } from './words'
 
 /** The keys for a person's answers. `answers` are in the site's record; `waiting` ones aren't yet. */
 const props = defineProps<{ answers?: Answers; waiting?: Statement[]; division?: string }>()
@@ -12,17 +12,17 @@ const field = ref<HTMLInputElement>()
 const whole = ref(!!props.answers?.moved?.whole)
 /** People without a division of their own have the county's, so only a smaller one can be reported as a whole. */
 const level = computed(() => levels[levelOf(props.division ?? '')])
-const digits = computed(() => /^(\d{1,5}) ?人?$/.exec(typed.value.normalize('NFKC').trim())?.[1])
+const moved = computed(() => peopleIn(typed.value))
 const recorded = computed(() => wordsOf(statementOf(props.answers)))
 /** Takes the typed number out of the field. If it can't be read, the field says so, and the result is undefined. */
 function takeNumber(): Statement | undefined {
   if (!typed.value.trim()) return {}
-  if (!digits.value) {
+  if (moved.value === undefined) {
     field.value?.setCustomValidity(w.value.digits)
     field.value?.reportValidity()
     return undefined
   }
-  const said = { moved: Number(digits.value), whole: whole.value }
+  const said = { moved: moved.value, whole: whole.value }
   typed.value = ''
   return said
 }
@@ -51,7 +51,7 @@ defineExpose({ takeNumber })
         ref="field" v-model="typed" inputmode="numeric" :placeholder="w.total" :aria-label="w.total"
         data-testid="answer-moved" @input="field?.setCustomValidity('')"
       />
-      <button :disabled="!digits" data-testid="answer-send">{{ w.send }}</button>
+      <button :disabled="moved === undefined" data-testid="answer-send">{{ w.send }}</button>
     </div>
     <label v-if="typed && (level === 'village' || level === 'township')">
       <input v-model="whole" type="checkbox" />&nbsp;{{ w[level] }}

@@ -17,6 +17,12 @@ const en: typeof zh = {
 }
 export const answerWords = computed(() => (useSettings().locale === 'en' ? en : zh))
 
+/** Reads a typed number of people, such as ３５人. */
+export function peopleIn(typed: string): number | undefined {
+  const digits = /^(\d{1,5}) ?人?$/.exec(typed.normalize('NFKC').trim())?.[1]
+  return digits === undefined ? undefined : Number(digits)
+}
+
 export const statementOf = ({ at_post, moved, help }: Answers = {}): Statement =>
   ({ at_post: at_post && at_post.value > 0, moved: moved?.value, whole: moved?.whole, help: help && help.value > 0 })
 

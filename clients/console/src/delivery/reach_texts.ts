@@ -8,7 +8,7 @@ export const zh = {
     not_opened: '终端在线，但本人还没有回应', not_signed: '该站点还没有人确认', at_partner: '需电话核实，协同单位没有回执',
     partner_away: '现在不在线，不确定对方是否看过',
     was_offline: '消息到站时不在线，至今没有回执',
-    no_receipt: '至今没有回执传回本站', other_site: '属于其他站点，本站不会呼叫', no_report: '已发出，但至今没有送达回执',
+    no_receipt: '至今没有回执传回本站', other_site: '属于其他站点，该站点没有在呼叫', no_report: '已发出，但至今没有送达回执',
     not_shared: '属于其他站点，该站点没有这个通话组',
     patched_there: '命令已到该站点，但其派接的组或协同单位还有人未确认',
     ended_there: '该站点已停发、解除或改发此预警', not_published: '该渠道没有发布此预警',
@@ -55,7 +55,7 @@ export const zh = {
 export const en: typeof zh = {
   reason: {
     offline: 'offline', only_mobile: 'has only a mobile, which gets no messages', only_telephone: 'has only a telephone, which shows no text',
-    only_radio: 'has only a radio or a satellite handset, and no receipt has come', other_site: 'at another site, and not called from here', no_device: 'has no account and no telephone number',
+    only_radio: 'has only a radio or a satellite handset, and no receipt has come', other_site: 'at another site, which isn’t calling them', no_device: 'has no account and no telephone number',
     vacant: 'the position is vacant', revoked: 'revoked', deleted: 'deleted, so it is unknown who is missing',
     not_shared: 'at another site, which doesn’t have this group',
     not_opened: 'the device is online, but its user has not responded', at_partner: 'a partner sends no receipts',

@@ -44,6 +44,7 @@ export const useDeliveries = defineStore('deliveries', () => {
   }
   record.watch((ev) => {
     if (['message', 'receipt', 'carriage', 'roll_call'].includes(ev.type)) refresh(ev.key.split('/')[0])
+    if (ev.type === 'roll_call' && ev.data?.message) refresh(ev.data.message) // an order's message has its figures
   })
   watch(() => record.loaded, (loaded) => { if (loaded) refreshOpen(); else summaries.clear() })
 

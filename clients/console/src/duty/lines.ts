@@ -4,7 +4,7 @@ import { ofZone, senderName } from '../alerts/zone'
 import { isOutgoing, resultOf } from '../calls/direction'
 import { inWords, reachWords } from '../delivery/summary'
 import { i18n } from '../i18n'
-import { confirmed, groupsOf, how, missing } from '../groups/orders'
+import { confirmed, groupsOf, how, missing, totalsOf } from '../groups/orders'
 import { levelText, overdueText } from '../ledger/lines'
 import { textOf } from '../messages/text'
 import { useRecord } from '../record/store'
@@ -141,7 +141,7 @@ function rollText(r: RollCall, h: Happenings): string {
   const { t } = i18n.global
   const record = useRecord()
   const name = (x: RollEntry) => nameWithSite(x.unit, x.name)
-  const answered = confirmed(r)
+  const [answered, totals] = [confirmed(r), totalsOf(r)]
   const awaitsTurn = (x: RollEntry) => !r.order && x.state !== 'silent'
   const unanswered = missing(r).filter((x) => !awaitsTurn(x))
   const pending = missing(r).filter(awaitsTurn)
@@ -153,8 +153,8 @@ function rollText(r: RollCall, h: Happenings): string {
   return [
     [r.order, groupsOf(r).map(record.nameOf).join('、')].filter(Boolean).join(' · '),
     answered.length && t(r.order ? 'log.confirmed' : 'log.answered', {
-      n: answered.length,
-      all: r.called.length,
+      n: totals.confirmed,
+      all: totals.meant,
       names: answered.map((x) => `${name(x)} ${clock(x.at ?? r.start)}${means(x)}`).join('、'),
     }),
     unanswered.length && t(r.order ? 'log.unconfirmed' : 'log.unanswered', {
@@ -162,6 +162,7 @@ function rollText(r: RollCall, h: Happenings): string {
       names: unanswered.map((x) => name(x) + notCalled(x)).join('、'),
     }),
     pending.length && t(r.end ? 'log.cut_off' : 'log.pending', { n: pending.length, names: pending.map(name).join('、') }),
+    totals.reporters && t('order.moved', { n: totals.moved ?? 0 }),
     signalOnly && t('duty.signal_only', { names: signalOnly }),
   ].filter(Boolean).join(' · ')
 }

@@ -42,6 +42,7 @@ onMounted(() => {
     <li v-for="e in confirmed(order)" :key="`${e.unit}${e.net}${e.name}`" data-testid="entry-confirmed">
       <b class="good">✓ <PersonName :unit="e.unit" :name="name(e)" /></b>
       {{ clock(e.at ?? 0) }} <small class="dim">{{ howConfirmed(e) }}</small>
+      <span v-if="e.counted"> · {{ $t('order.moved', { n: e.moved ?? 0 }) }}</span>
       <UnreadMark :unit="e.unit" />
     </li>
   </ul>

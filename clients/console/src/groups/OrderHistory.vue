@@ -7,9 +7,9 @@ import { attempt } from '../ui/fault'
 import { stamp } from '../ui/time'
 import { writerOf } from '../warnings/words'
 import { all, query } from '../wire/http'
-import type { ID, Num, RollCall } from '../wire/types'
+import type { ID, Num, RollCall, Summary } from '../wire/types'
 import OrderEntries from './OrderEntries.vue'
-import { groupsOf, missing } from './orders'
+import { groupsOf, totalsOf } from './orders'
 
 /** The orders (撤离) of a past period. */
 const props = defineProps<{ from?: number; to?: number; group?: Num | '' }>()
@@ -20,6 +20,10 @@ const opened = reactive(new Set<ID>())
 /** The record's copy of an order is preferred, since events keep it up to date. */
 const shown = computed(() => past.value.map((r) => record.rollcalls.get(r.id) ?? r)
   .filter((r) => r.order && (!props.group || groupsOf(r).includes(props.group))))
+function figures(r: RollCall, summary?: Summary): { n: number; all: number } {
+  const { meant, confirmed } = totalsOf(r, summary)
+  return { n: meant - confirmed, all: meant }
+}
 watch(() => [props.from, props.to, record.rollcalls.size], () => void attempt(async () => {
   past.value = await all<RollCall>('/roll-calls' + query({ from: props.from, to: props.to, limit: 200 }))
 }), { immediate: true })
@@ -31,9 +35,9 @@ watch(() => [props.from, props.to, record.rollcalls.size], () => void attempt(as
       <summary>
         <b>{{ stamp(r.start) }} {{ $t('log.order') }}</b> {{ r.exercise ? $t('warnings.drill') : '' }}{{ r.order }}
         <small class="dim">{{ [...groupsOf(r).map(record.nameOf), writerOf(r.by)].join(' · ') }}</small>
-        <span v-if="missing(r).length" class="bad">{{ $t('order.some', { n: missing(r).length, all: r.called.length }) }}</span>
-        <LiveDelivery v-else :id="r.id" v-slot="{ summary }" class="verdict-of">
-          <span v-if="summary?.done" class="good">{{ $t('order.all', { all: r.called.length }) }}</span>
+        <LiveDelivery :id="r.id" v-slot="{ summary }" class="verdict-of">
+          <span v-if="figures(r, summary).n" class="bad">{{ $t('order.some', figures(r, summary)) }}</span>
+          <span v-else-if="summary?.done" class="good">{{ $t('order.all', { all: figures(r, summary).all }) }}</span>
           <DeliveryMark v-else-if="summary" :state="summary.state" needs-confirmation />
         </LiveDelivery>
       </summary>
@@ -44,6 +48,6 @@ watch(() => [props.from, props.to, record.rollcalls.size], () => void attempt(as
 </template>
 
 <style scoped>
-.past { flex: none; max-height: 45%; overflow: auto; } summary { cursor: pointer; padding: .2rem 0; } summary > span { margin-left: .6rem; }
+.past { flex: none; max-height: 45%; overflow: auto; } summary { cursor: pointer; padding: .2rem 0; }
 .verdict-of { display: inline; margin-left: .6rem; }
 </style>

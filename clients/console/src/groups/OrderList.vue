@@ -22,7 +22,7 @@ if (order.site && !sites.names.has(order.site)) void sites.load()
 
 const summary = computed(() => deliveries.summaries.get(order.id))
 const listed = computed(() => confirmed(order))
-const allConfirmed = computed(() => Math.max(listed.value.length, totalsOf(order, summary.value?.people).confirmed))
+const allConfirmed = computed(() => totalsOf(order, summary.value).confirmed)
 /** The people who confirmed the order's signal by a key, but gave no receipt for its text. */
 const signalOnly = computed(() => summary.value?.signal_only?.join('、'))
 </script>

@@ -35,7 +35,7 @@ export function useCallLists(orders: () => ID[]) {
     warnings.take(list)
     started.set(order.id, list.id)
     const meant = missing(order).flatMap((e) => e.unit || [])
-    nameUncallable(meant, list.audience.groups ? unitsOf(order).filter(callable) : list.audience.units ?? [])
+    nameUncallable(meant, list.audience.units ?? [])
   }
   return { runningFor, start }
 }

@@ -18,7 +18,7 @@ import { hasPeopleToCall, useCallLists } from './call_lists'
 import { cutOffFrom, sitesLacking } from './cutoff'
 import { nameOfOrder } from './order_name'
 import OrderList from './OrderList.vue'
-import { MAX_ENTRIES, groupsOf, reached, standingOrders, totalsOf } from './orders'
+import { MAX_ENTRIES, asks, groupsOf, reached, standingOrders, totalsOf } from './orders'
 import { useOpenOrders } from './unrecorded'
 
 const MINUTE_MS = 60e3
@@ -35,32 +35,35 @@ export function useOrderMatters(): Source {
   const [record, session, queue, orders] = [useRecord(), useSession(), useQueue(), useOpenOrders()]
   const [deliveries, warnings] = [useDeliveries(), useWarnings()]
   const minute = computed(() => Math.floor(now.value / MINUTE_MS) * MINUTE_MS)
-  const openIDs = () => orders.open.map((r) => r.id)
-  const callLists = useCallLists(() => openIDs().filter((id) => !orders.isUnrecorded(id)))
-  deliveries.followAll(openIDs)
+  const closed = () => standingOrders(record.watched, minute.value).filter((r) => r.end && !orders.isUnrecorded(r.id))
+  const shown = () => [...orders.open, ...closed()]
+  const isAsking = (r: RollCall) => !r.end || asks(r, minute.value)
+  const callLists = useCallLists(() => shown().filter((r) => isAsking(r) && !orders.isUnrecorded(r.id)).map((r) => r.id))
+  deliveries.followAll(() => shown().map((r) => r.id))
 
   /** "All have confirmed" comes only from the delivery's summary: the list has only the people known here. */
   function progress(r: RollCall): { open: number; done: boolean; sites: string; words: string } {
-    const summary = r.end ? undefined : deliveries.summaries.get(r.id) // only an open order's is kept fresh
-    const { open, all } = totalsOf(r, summary?.people)
+    const summary = deliveries.summaries.get(r.id)
+    const { meant: all, confirmed, moved = 0, reporters } = totalsOf(r, summary)
+    const open = all - confirmed
     const orMore = r.called.length >= MAX_ENTRIES && !summary ? '+' : ''
     const done = !open && !!summary?.done
     const words = open ? t('order.some', { n: open + orMore, all: all + orMore }) : done && t('order.all', { all })
-    return { open, done, sites: sitesLacking(summary), words: words || '' }
+    return { open, done, sites: sitesLacking(summary), words: dotted(words, !!reporters && t('order.moved', { n: moved })) }
   }
 
-  /** Closes the order's list. For another site's order, only this site's list is closed. */
+  /** Closes the order's list, or ends the calls that have outlasted it. For another site's order, only ours end. */
   async function closeList(r: RollCall): Promise<void> {
     const { sites, words } = progress(r)
-    const question = some(dotted(sites, words), r.site && reachWords.value.order.endOwnList,
-      callLists.runningFor(r) && t('order.end_calls'), t('order.end_sure'))
-    if (await ask(question.join('\n'), t('order.end'), true)) await post(`/roll-calls/${r.id}/stop`, {})
+    const question = some(dotted(sites, words), r.site && reachWords.value.order.endOwnList, t('order.end_sure'))
+    const path = r.end ? `/notices/${callLists.runningFor(r)?.id}/stop` : `/roll-calls/${r.id}/stop`
+    if (await ask(question.join('\n'), t('order.end'), true)) await post(path, {})
   }
 
   function calling(r: RollCall, open: number): Action | false {
     const list = callLists.runningFor(r)
     if (list) return { label: t('order.call_list'), run: () => warnings.show(list.id, 'callboard') }
-    return warnings.writes && !r.end && !orders.isUnrecorded(r.id) && hasPeopleToCall(r, open)
+    return warnings.writes && isAsking(r) && !orders.isUnrecorded(r.id) && hasPeopleToCall(r, open)
       && { label: t('order.call_all'), testid: 'order-call-all', run: () => callLists.start(r) }
   }
 
@@ -69,23 +72,23 @@ export function useOrderMatters(): Source {
     const groups = reached(groupsOf(r), record.patchOf).map(record.nameOf).join('、')
     const faults = r.end ? '' : dotted(r.unheard && t('order.unheard'), r.unwritten && t('order.unwritten'),
       unrecorded && t('order.unrecorded'))
-    const close = !r.end && session.has('admit_call')
+    const isCalling = !r.end || !!callLists.runningFor(r)
+    const close = isCalling && session.has('admit_call')
       && { label: t('order.end'), testid: 'order-end', run: () => closeList(r) }
     const lift = session.has('talk_anywhere') && !unrecorded
       && { label: t('order.call_off'), testid: 'order-call-off', run: () => callOff(r) }
-    const next = calling(r, open) || (r.end ? lift : done && close) || undefined
+    const next = (isCalling && calling(r, open)) || (r.end ? lift : done && close) || undefined
     return {
-      ...queue.idsOf(r.id), rank: r.end || !(open || sites || faults) ? 'standing' : 'order',
+      ...queue.idsOf(r.id), rank: !isCalling || !(open || sites || faults) ? 'standing' : 'order',
       tone: open || sites || faults ? 'waiting' : 'plain', since: r.start, exercise: r.exercise, marks: realMarks(r),
       title: dotted(t('order.title'), groups), line: dotted(sites, faults, words, !!r.end && t('order.in_force'), r.order),
       news: dotted(sites, faults),
-      next, actions: some<Action>(close, lift).filter((a) => a !== next),
+      next, actions: some<Action>(!isCalling && calling(r, open), close, lift).filter((a) => a !== next),
       history: [{ at: r.start, text: t('order.given', { by: writerOf(r.by) }) }],
       detail: () => h(OrderList, { order: r, unrecorded }),
       more: unrecorded ? undefined : () => h(FileButton, { thing: { kind: 'order', key: r.id }, title: `${r.order} ${groups}` }),
       attrs: { 'data-testid': `order-${r.id}`, 'data-order': r.end ? 'standing' : 'open' },
     }
   }
-  const closed = () => standingOrders(record.watched, minute.value).filter((r) => r.end && !orders.isUnrecorded(r.id))
-  return { kinds: ['order', 'standing'], rows: () => [...orders.open, ...closed()].map(row) }
+  return { kinds: ['order', 'standing'], rows: () => shown().map(row) }
 }

@@ -1,6 +1,5 @@
-import { meantOf } from '../delivery/delivery'
 import { hereSince, STANDS_MS } from '../record/inbox'
-import type { Counts, Num, Patch, RollCall, RollEntry } from '../wire/types'
+import type { Num, Patch, RollCall, RollEntry, Summary, Totals } from '../wire/types'
 
 /** The most people that the server puts on an order's list. */
 export const MAX_ENTRIES = 2000
@@ -27,16 +26,11 @@ export const standingFor = (all: Iterable<RollCall>, unit: Num, now: number): Ro
 export const missing = (r: RollCall): RollEntry[] =>
   r.called.filter((e) => e.state !== 'answered').sort((a, b) => Number(a.absent ?? false) - Number(b.absent ?? false))
 export const confirmed = (r: RollCall): RollEntry[] => r.called.filter((e) => e.state === 'answered').sort((a, b) => (a.at ?? 0) - (b.at ?? 0))
-/**
- * An order's totals. `people`, from the delivery summary, includes late joiners who aren't on the order's
- * list. The list includes listeners whom `people` lacks. So the larger figure of the two counts.
- */
-export function totalsOf(r: RollCall, people?: Counts): { all: number; confirmed: number; open: number } {
-  const meant = people ? meantOf(people) : 0
-  const open = Math.max(missing(r).length, meant - (people?.confirmed ?? 0))
-  const all = Math.max(meant, r.called.length)
-  return { all, confirmed: all - open, open }
-}
+/** An order's totals, as the server counts them. Until they have come, its list serves: an event has no totals. */
+export const totalsOf = (r: RollCall, summary?: Summary): Totals =>
+  summary?.totals ?? r.totals ?? { meant: r.called.length, confirmed: confirmed(r).length }
+/** Whether an order's people are still asked to confirm it. The server's rule is `RollCall.Asks`. */
+export const asks = (r: RollCall, now: number): boolean => stands(r, now) && r.cause !== 'stopped'
 /** How an entry was confirmed. For "word": a dispatcher (user) spoke with the person. */
 export function how(e: RollEntry): { by: 'key' | 'message' | 'call_list' | 'text' | 'word'; user: string } {
   const word = 'word:'

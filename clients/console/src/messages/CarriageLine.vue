@@ -26,8 +26,14 @@ const MAX_SHOWN = 3
 const carriages = computed<CarriageInfo[]>(() => {
   const ways = new Map((sites.ways.get(props.message) ?? []).map((c) => [c.site, c]))
   return (record.carriages.get(props.message) ?? []).filter((c) => !notEnrolled(c) && !c.wide)
-    .map((c) => (c.state === 'waiting' ? { ...ways.get(c.site), ...c } : c)).map((c) => ({ ...c, name: sites.nameOf(c.site) }))
+    .map((c) => ({ ...(c.state === 'waiting' && wayOf(c.site, ways.get(c.site))), ...c, name: sites.nameOf(c.site) }))
 })
+/** The last way by which the message has left for each site. Its route may be gone before the receipt comes. */
+const left = new Map<number, CarriageInfo>()
+function wayOf(site: number, way: CarriageInfo | undefined): CarriageInfo | undefined {
+  if (way && ['taken', 'passed', 'written'].includes(carried(way))) left.set(site, way)
+  return left.get(site) ?? way
+}
 const wide = computed(() => record.carriages.get(props.message)?.find((c) => c.wide))
 /** The closed view lists only sites that wait or may not show the text. LiveDelivery summarises the others. */
 const shown = computed(() => (props.open

@@ -46,8 +46,8 @@ const receipts = computed<Receipt[]>(() => [...(record.receipts.get(m.value.id)?
 const receiptCounts = computed(() => receiptStates.slice(1)
   .map((s) => ({ s, n: receipts.value.filter((r) => receiptStates.indexOf(r.state) >= receiptStates.indexOf(s)).length }))
   .filter((c) => c.n))
-/** The footer leaves out 'delivered', which LiveDelivery shows. */
-const readAndSignedCounts = computed(() => receiptCounts.value.slice(1))
+/** LiveDelivery has all other figures. For a message that must be confirmed, only those count. */
+const readCount = computed(() => (m.value.sign ? 0 : receiptCounts.value.find((c) => c.s === 'read')?.n))
 /** For our own message, the furthest state of any recipient. For another's, the state of our own receipt. */
 const furthestState = computed(() => {
   if (!mine.value) return messages.receiptOf(m.value, messages.recipientOf(m.value))?.state ?? 'accepted'
@@ -58,6 +58,7 @@ const sender = computed(() => (m.value.outside
   : record.nameOf(m.value.from) || record.personOf(m.value.by)))
 /** Other sites' positions have no names here. */
 const position = computed(() => record.positions.get(m.value.from_position ?? 0))
+const isCalledOff = computed(() => !!record.rollcalls.get(m.value.order ?? '')?.called_off)
 const mustSign = computed(() => messages.mustSign(m.value))
 const url = (a: Attachment) => base + pathOf(a)
 const previewURLs = usePreviews(() =>
@@ -97,7 +98,7 @@ async function toggleDetails() {
       <span v-if="m.vouch" class="chip" :class="{ bad: m.vouch.refuted }" data-testid="vouch">
         {{ $t(m.vouch.refuted ? 'messages.refuted' : 'messages.vouched', { name: m.vouch.name }) }}
       </span>
-      <span v-if="m.expired" class="chip bad">{{ $t('messages.expired') }}</span>
+      <span v-if="m.expired" class="chip bad">{{ $t(isCalledOff ? 'messages.called_off' : 'messages.expired') }}</span>
       <small class="dim">{{ stamp(m.at) }}</small>
     </header>
     <LongText v-if="m.text" :text="textOf(m)" />
@@ -132,7 +133,7 @@ async function toggleDetails() {
       <button v-else class="plain small state" :aria-expanded="open" @click="toggleDetails">
         <template v-if="mine">
           {{ $t('receipt.accepted') }}
-          <span v-for="c in readAndSignedCounts" :key="c.s"> · {{ $t(`receipt.${c.s}`) }} {{ c.n }}</span>
+          <span v-if="readCount"> · {{ $t('receipt.read') }} {{ readCount }}</span>
         </template>
         <template v-else>{{ $t(`receipt.${furthestState}`) }}</template>
       </button>

@@ -2,6 +2,7 @@
 import EmptyPanel from '../ui/EmptyPanel.vue'
 import Icon from '../ui/Icon.vue'
 import { computed, ref, watch } from 'vue'
+import { useDeliveries } from '../delivery/store'
 import { useI18n } from 'vue-i18n'
 import { marked } from '../plans/marked'
 import { search } from '../record/find'
@@ -50,7 +51,7 @@ async function save() {
   await attempt(async () => {
     if (!messages.found && n) await record.loadMessages({ to: n, limit: 200 }, 5000)
     const list = messages.found ?? messages.threads.get(n ?? 0) ?? []
-    await Promise.all(list.filter((m) => m.sign).map((m) => record.loadReceipts(m.id)))
+    await useDeliveries().load(list.filter((m) => m.sign).map((m) => m.id))
     saveTable(`${t('messages.title')} ${messages.found ? searchText.value : record.nameOf(n)}`, messageRows(list))
   })
 }

@@ -1,16 +1,19 @@
+import { useDeliveries } from '../delivery/store'
 import { i18n } from '../i18n'
 import { marked } from '../plans/marked'
 import { useRecord } from '../record/store'
 import { clock, day } from '../ui/time'
 import type { Message } from '../wire/types'
-import { asked, notSigned } from './signing'
 import { textOf } from './text'
 
-/** Messages as a table, oldest first, with names and full dates. */
+/** Messages as a table, oldest first, with names and full dates. The caller has loaded the deliveries of signed ones. */
 export function messageRows(list: Message[]): string[][] {
   const { t } = i18n.global
   const record = useRecord()
-  const signed = (m: Message) => (m.sign ? `${asked(m).length - notSigned(m).length}/${asked(m).length}` : '')
+  function signed(m: Message): string {
+    const totals = m.sign && useDeliveries().summaries.get(m.id)?.totals
+    return totals ? `${totals.confirmed}/${totals.meant}` : ''
+  }
   const row = (m: Message) => [
     `${day(m.at)} ${clock(m.at)}`, record.nameOf(m.from) || record.personOf(m.by), m.to.map(record.nameOf).join('、'),
     marked(m, textOf(m)), (m.attachments ?? []).map((a) => a.name).join('、'),

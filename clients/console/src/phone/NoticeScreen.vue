@@ -46,7 +46,7 @@ async function done(): Promise<void> { if (!answers.value || await answers.value
       <MoreBelow />
     </div>
     <div class="reply">
-      <NoticeAnswers v-if="notice.answers && (!asks || notice.must_confirm)" ref="answers" :notice="notice" />
+      <NoticeAnswers v-if="notice.answers" ref="answers" :notice="notice" />
       <button class="confirm" data-testid="confirm" @click="done">{{ asks ? words.urgent.confirm : words.urgent.dismiss }}</button>
     </div>
     <UrgentKeys />

@@ -9,6 +9,7 @@ import { words } from './words'
 
 /** Standing orders in full, each with its later texts. Those may correct it, even if they were called off. */
 defineProps<{ orders: Standing[] }>()
+defineSlots<{ default?: (props: { order: Standing }) => unknown }>()
 const feed = useFeed()
 const minute = (ms: number) => stamp(ms).slice(0, -3)
 /** Prefers the message's text, since an order's own text may be cut short. */
@@ -26,6 +27,7 @@ const wholeText = (x: Standing) => readable(feed.messages.get(x.message ?? '')?.
       <b>{{ words.urgent.later_message(minute(l.at), quoteLater(l, x.groups)) }}</b>
     </p>
     <p v-if="x.later.more">{{ words.urgent.more_later }}</p>
+    <slot :order="x"></slot>
   </div>
 </template>
 

@@ -1,4 +1,5 @@
 <script setup lang="ts">
+import HeadCount from './HeadCount.vue'
 import { useInbox } from './inbox'
 import OrderList from './OrderList.vue'
 import { words } from './words'
@@ -14,6 +15,6 @@ const inbox = useInbox()
       <b>{{ words.urgent[inbox.standing.length ? 'order_stands' : 'no_order'] }}</b>
       <button class="x" :aria-label="words.close" @click="emit('close')">✕</button>
     </header>
-    <OrderList :orders="inbox.standing" />
+    <OrderList v-slot="{ order }" :orders="inbox.standing"><HeadCount :order="order.id" /></OrderList>
   </section>
 </template>

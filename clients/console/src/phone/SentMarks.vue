@@ -6,6 +6,7 @@ import DeliverySummary from '../delivery/DeliverySummary.vue'
 import { inWords, reachWords } from '../delivery/summary'
 import WayLines from '../thin/WayLines.vue'
 import type { Summary } from '../wire/types'
+import { useFeed } from './feed'
 import { words } from './words'
 
 /** The delivery state of a message that this user wrote. Only a `followed` one asks for its way. */
@@ -19,22 +20,33 @@ const folded = computed(() =>
   (!arrived.value && unreached.value?.length === 1 ? [] : unreached.value?.map((who) => who.key)))
 const sitesMissing = computed(() =>
   !!props.summary && recipientCount(props.summary.sites) > (props.summary.sites.delivered ?? 0))
+/** While another site lacks it, the counts of people would show a green tick for the few who are here. */
+const onlyHere = computed(() => {
+  const { awaited = [], unreached: sites = [] } = props.summary ?? {}
+  const names = [...sites.filter((x) => x.site), ...awaited.filter((s) => !s.arrived)].map((s) => s.name).filter(Boolean)
+  return words.value.write.only_here(useFeed().site.name, names)
+})
+const obstacles = computed(() => [...new Set(props.summary?.unreached.filter((x) => x.site).map((x) => inWords(x).reason))])
 const postponed = computed(() => props.summary?.awaited?.filter((s) => s.postponed).map((s) => s.name).join('、'))
 </script>
 
 <template>
   <div class="marks" data-testid="sent-marks">
-    <DeliveryMark v-if="!arrived && !summary?.people.sent && !sitesMissing" state="sent" />
-    <template v-if="summary">
+    <template v-if="summary && sitesMissing">
+      <b class="warn" data-testid="only-here">{{ onlyHere }}</b>
+      <small v-for="why in obstacles" :key="why" class="bad">{{ why }}</small>
+      <WayLines v-if="followed" :of="summary.id" />
+      <small v-else-if="postponed">{{ reachWords.postponed }}{{ postponed }}</small>
+    </template>
+    <template v-else>
+      <DeliveryMark v-if="!arrived && !summary?.people.sent" state="sent" />
       <DeliverySummary
-        :tally="summary.people" :unreached="unreached" :named-above="folded"
+        v-if="summary" :tally="summary.people" :unreached="unreached" :named-above="folded"
         :needs-confirmation="summary.needs_confirmation"
       />
-      <div v-if="recipientCount(summary.sites)" class="marks">
+      <div v-if="summary && recipientCount(summary.sites)" class="marks">
         <small>{{ reachWords.sites }}</small><DeliverySummary :tally="summary.sites" />
       </div>
-      <WayLines v-if="sitesMissing && followed" :of="summary.id" />
-      <small v-else-if="postponed">{{ reachWords.postponed }}{{ postponed }}</small>
     </template>
   </div>
 </template>

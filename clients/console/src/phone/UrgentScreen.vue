@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, watch } from 'vue'
+import { computed, ref, watch } from 'vue'
 import { readable } from '../messages/readable'
 import { useLink } from '../session/link'
 import FromBackup from '../status/FromBackup.vue'
@@ -11,6 +11,7 @@ import { useAccount } from './account'
 import { useAsked } from './asked'
 import { useFeed } from './feed'
 import FileLink from './FileLink.vue'
+import HeadCount from './HeadCount.vue'
 import { useInbox } from './inbox'
 import NoticeScreen from './NoticeScreen.vue'
 import { useNotices } from './notices'
@@ -98,6 +99,10 @@ const title = computed(() => {
   return words.value.urgent[feed.messages.get(id)?.order ? 'order' : kind] // a latecomer gets an order as a message
 })
 
+const headCount = ref<{ send: () => Promise<boolean> }>()
+/** The confirmation never waits for the head count. One that can't be read stays in the sheet of standing orders. */
+function confirm(): Promise<unknown> { return Promise.all([asked.confirm(item.value), headCount.value?.send()]) }
+
 /** Rings and vibrates until the item is confirmed: the phone may be in a pocket. */
 watch(() => asked.list[0]?.id, (id, _, onCleanup) => {
   if (!id) return
@@ -148,7 +153,12 @@ watch(() => asked.list[0]?.id, (id, _, onCleanup) => {
       <OrderList :orders="stillStanding" />
       <MoreBelow />
     </div>
-    <button class="confirm" data-testid="confirm" @click="asked.confirm(item)">{{ buttonLabel }}</button>
+    <div class="reply">
+      <HeadCount v-if="item.kind === 'order'" ref="headCount" :key="item.id" :order="item.id" with-confirmation />
+      <button class="confirm" data-testid="confirm" @click="confirm">{{ buttonLabel }}</button>
+    </div>
     <UrgentKeys />
   </section>
 </template>
+
+<style scoped>.reply { flex: none; display: flex; flex-direction: column; gap: .4rem; } .confirm { flex: 1 1 auto; }</style>

@@ -100,6 +100,7 @@ export const zh = {
   },
   write: {
     text: '写消息', album: '相册', voice: '按住录音', recording: '松开发送', original: '随后发送原图', nothing: '还没有消息', report: '快速报告',
+    only_here: (here: string, others: string[]) => `${here || '本站'}已收到。${others.join('、') || '其他站点'}还没有收到。`,
     cut_text: '对讲时信号不好，补发整段语音',
     place: (p: string) => `位置 ${p}`, late: (at: string) => `（${at} 写）`, photo_text: '照片', voice_text: '语音留言', original_text: '原图', note: '语音',
     kinds: ['平安', '道路中断', '有人受伤', '需要物资', '水位上涨', '险情'], full: '手机存储已满，内容没有保存。请先删除一些照片。', me: '我',
@@ -146,12 +147,14 @@ export const zh = {
     no_room: '服务器磁盘已满', tried_again: '还没有人收到，稍后自动重发。情况紧急请按住“紧急”键，或打电话：',
     again: '重新发送', stuck: (n: number) => `${n} 条没有发出`, stays: '这一条不会自动发送。情况紧急请打电话：',
     kinds: {
+      head_count: '转移人数',
       alert: '紧急求救', recall: '撤销求救', receipt: '确认', notice: '确认收到预警', message: '消息', fix: '位置', report_photo: '报告的照片',
       status: '我的状态', answer: '反馈',
     },
     files: (n: number) => `${n} 个附件`,
   },
   refusal: {
+    roll_call_over: '撤离令已解除', not_on_the_list: '您不在这道撤离令的名单上，请直接报给值班室',
     reports_waiting: '您有太多报告还没人接手，请直接呼叫值班室', report_unknown: '照片所属的报告没有发出',
     not_a_member: '您已不在此组', phone_revoked: '这部手机已停用', user_disabled: '您的账号已停用',
     not_allowed: '没有权限', too_large: '文件太大', file_too_large: '文件超过 50 MB', too_long: '文字太长',
@@ -308,6 +311,8 @@ export const en: typeof zh = {
     later: (at, text) => `Note: there is a later order (${at}): ${text}`,
   },
   write: {
+    only_here: (here, others) => `${here || 'Your site'} has it. `
+      + `${others.join(', ') || 'Other sites'} ${others.length === 1 ? 'doesn’t' : 'don’t'} yet.`,
     text: 'Write a message', album: 'Album', voice: 'Hold to record',
     recording: 'Release to send', original: 'Send the original later',
     cut_text: 'The network failed while I talked. This is all that I said',
@@ -365,6 +370,7 @@ export const en: typeof zh = {
     tried_again: 'Nobody has it yet; it will be tried again. If it is urgent, hold the emergency key, or telephone:',
     stays: 'This won’t go by itself. If it is urgent, telephone:',
     kinds: {
+      head_count: 'Head count',
       alert: 'Emergency', recall: 'Undo of an emergency', receipt: 'Confirmation', notice: 'Confirmation of a warning',
       answer: 'Answer',
       message: 'Message', fix: 'Location', report_photo: 'Photo of a report', status: 'My status',
@@ -372,6 +378,7 @@ export const en: typeof zh = {
     files: (n) => counted(n, 'file'),
   },
   refusal: {
+    roll_call_over: 'the order is called off', not_on_the_list: 'you aren’t on the order’s list: tell the duty room',
     reports_waiting: 'too many of your reports wait: call the duty room', report_unknown: 'its report was not sent',
     not_a_member: 'you are no longer in this group', phone_revoked: 'this phone was revoked', user_disabled: 'your account is disabled',
     not_allowed: 'not allowed', too_large: 'too large', file_too_large: 'more than 50 MB', too_long: 'too long',

@@ -11,7 +11,7 @@ import { useCalls } from '../calls/store'
 import LaterOrders from '../groups/LaterOrders.vue'
 import LiveDelivery from '../delivery/LiveDelivery.vue'
 import { useDeliveries } from '../delivery/store'
-import { missing, openOrders, totalsOf } from '../groups/orders'
+import { missing, standingOrders, totalsOf } from '../groups/orders'
 import { usePartners } from '../partners/store'
 import { useQueue } from '../queue/store'
 import { useRecord } from '../record/store'
@@ -49,8 +49,8 @@ const [note, draft] = useDraft(`hand-over ${props.position.number}`, () => '')
 const title = computed(() => (props.doing === 'note' ? t('duty.leave_note') : t(`handover.${props.doing}`, { name: props.position.name })))
 const acknowledged = ref(false)
 const checking = ref(true)
-/** The open orders whose whole list this user may see. */
-const orders = computed(() => openOrders(record.watched))
+/** The orders that stand, and whose whole list this user may see. */
+const orders = computed(() => standingOrders(record.watched, now.value))
 const patches = computed(() => [...record.patches.values()])
 /** The messages that need signatures, and the position's own urgent ones. */
 const messagesToCheck = ref<Message[]>([])
@@ -70,10 +70,10 @@ const needs = computed(() => queue.parts.filter((p) => p.kind === 'support'))
 const unconfirmedText = (m: Message) =>
   t('duty.unconfirmed', { n: awaitedNames(m).length, names: awaitedNames(m).join('、') })
 function orderProgressText(r: RollCall): string {
-  const pending = missing(r)
-  const { confirmed } = totalsOf(r, useDeliveries().summaries.get(r.id)?.people)
-  if (!pending.length) return t('order.confirmed', { n: confirmed }) // other sites may still lack it
-  return t('log.unconfirmed', { n: pending.length, names: pending.map((e) => nameWithSite(e.unit, e.name)).join('、') })
+  const { meant, confirmed } = totalsOf(r, useDeliveries().summaries.get(r.id))
+  if (meant === confirmed) return t('order.confirmed', { n: confirmed }) // other sites may still lack it
+  const names = missing(r).map((e) => nameWithSite(e.unit, e.name)).join('、')
+  return t('log.unconfirmed', { n: meant - confirmed, names })
 }
 // Ask the server for open items: the page's copy of the record lacks older messages.
 onMounted(async () => {

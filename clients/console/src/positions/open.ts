@@ -1,5 +1,4 @@
 import { useDeliveries } from '../delivery/store'
-import { asked, notSigned } from '../messages/signing'
 import { textOf } from '../messages/text'
 import { usePlans } from '../plans/store'
 import { useRecord } from '../record/store'
@@ -30,8 +29,7 @@ export async function loadSigning(position: Position): Promise<Message[]> {
   const found = [...new Map(lists.flat().filter(wanted).map((m) => [m.id, m])).values()]
   await Promise.all([...new Set(found.flatMap((m) => m.to))].filter((n) => record.groups.has(n)).map((n) => record.needMembers(n)))
   await Promise.all(found.map((m) => record.loadReceipts(m.id)))
-  // If this fails, the receipts still show which members haven't signed.
-  await useDeliveries().load(found.map((m) => m.id)).catch(() => undefined)
+  await useDeliveries().load(found.map((m) => m.id))
   const plans = usePlans()
   // Load the steps of ended runs too. Otherwise the message of an answered or cancelled task stays listed.
   const ended = [...plans.runs.values()].filter((r) => found.some((m) => m.at >= r.started && m.at <= (r.ended ?? 0)))
@@ -50,15 +48,19 @@ function taskOf(m: Message): RunStep | undefined {
 function awaitedFrom(m: Message): Num[] {
   const task = taskOf(m)
   if (task?.state === 'cancelled' || task?.state === 'skipped') return []
-  return notSigned(m).filter((n) => !task?.result.asked?.some((a) => a.number === n && a.answered))
+  const summary = useDeliveries().summaries.get(m.id)
+  const unconfirmed = summary?.unconfirmed ?? summary?.unreached.flatMap((u) => u.unit ?? []) ?? [] // 0.4 names only those
+  return unconfirmed.filter((n) => !task?.result.asked?.some((a) => a.number === n && a.answered))
 }
 
 /** Messages that the position or its occupant still has to sign for. */
 export function toSign(list: Message[], position: Position): Message[] {
-  const own = [position.number, useRecord().people.get(position.occupant ?? '') ?? 0]
+  const record = useRecord()
+  const own = [position.number, record.people.get(position.occupant ?? '') ?? 0]
   const sentByUs = (m: Message) => own.includes(m.from) || m.from_position === position.number
-  const asksUs = (m: Message) => asked(m).some((n) => own.includes(n))
-  const signedByUs = (m: Message) => own.some((n) => n && asked(m).includes(n) && !notSigned(m).includes(n))
+  const asksUs = (m: Message) => m.to.some((to) => own.some((n) => to === n || record.members.has(`${to}/${n}`)))
+  const signedByUs = (m: Message) => own.some((n) => record.receipts.get(m.id)?.get(n)?.state === 'signed'
+    || record.rollcalls.get(m.order ?? '')?.called.some((e) => e.unit === n && e.state === 'answered'))
   return list.filter((m) => !sentByUs(m) && asksUs(m) && !signedByUs(m))
 }
 
@@ -67,9 +69,9 @@ export const awaitedNames = (m: Message): string[] => (m.sign
   ? awaitedFrom(m).map(useRecord().nameOf)
   : (useDeliveries().summaries.get(m.id)?.unreached ?? []).map((u) => u.name))
 
-/** Messages sent by the position that somebody lacks, or hasn't signed for. */
+/** Messages sent by the position that somebody lacks, or hasn't signed for. Orders have a part of their own. */
 export const unsignedOf = (list: Message[], position: Position): Message[] =>
-  list.filter((m) => m.from_position === position.number && awaitedNames(m).length > 0)
+  list.filter((m) => m.from_position === position.number && !m.order && awaitedNames(m).length > 0)
 
 /** The nodes, sites, gateways and links that don't work, as the top bar names them. */
 export async function failures(): Promise<string[]> {

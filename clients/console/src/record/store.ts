@@ -131,6 +131,7 @@ export const useRecord = defineStore('record', () => {
   }
   function storeCarriage(c: Carriage): void {
     const known = carriages.get(c.message) ?? []
+    if (!c.wide && known.some((x) => x.site === c.site && isAhead(x, c))) return // an event has overtaken a list
     // A message to very many sites keeps only its latest entry: see delivery/WideCarriage.vue.
     if (c.wide || known[0]?.wide) carriages.set(c.message, [{ ...c, wide: true }])
     else carriages.set(c.message, [...known.filter((x) => x.site !== c.site), c].sort((a, b) => a.site - b.site))
@@ -366,6 +367,9 @@ export const useRecord = defineStore('record', () => {
     loadMessages, loadOwnMessages, loadReceipts, nameOf, naming, patchOf,
   }
 })
+
+const isAhead = (known: Carriage, other: Carriage): boolean =>
+  other.state === 'waiting' && known.state !== 'waiting' && known.at >= other.at
 
 /** Deletes the oldest entries above the limit, except those that must stay, and returns their keys. */
 function trim<T extends { seq: number }>(map: Map<string, T>, keep: number, stays?: (v: T) => boolean): string[] {

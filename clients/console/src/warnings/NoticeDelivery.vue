@@ -59,14 +59,11 @@ const siteStates = computed(() => [
   ...silentSites.value.map(stateOfSite),
 ])
 const unreachedSites = computed(() => silentSites.value.filter((s) => s.reason).map(unreachedSite))
-/** Members of the addressed groups who belong to other sites. The notice doesn't reach them. */
+/** Members of the addressed groups at other sites whom no site is calling. */
 const foreignMembers = computed(() => (info.value?.foreign ?? []).map(foreignMember))
 /** Sites that have the notice, but have stopped sending it. */
 const stalled = computed(() => info.value?.stalled ?? [])
-const peopleTally = computed(() => {
-  const listed = deliveryOf(tally.value, stalled.value)
-  return { ...listed, unreachable: (listed.unreachable ?? 0) + foreignMembers.value.length }
-})
+const peopleTally = computed(() => deliveryOf(tally.value, stalled.value))
 /** Sites that have reported how many people they didn't reach, but not yet their names. */
 const unlistedSites = computed(() =>
   (info.value?.unlisted ?? []).filter((u) => !stalled.value.some((s) => s.site === u.site)))

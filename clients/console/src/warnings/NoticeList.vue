@@ -19,9 +19,8 @@ function meant({ id }: Notice): number {
   return listed - withheld
 }
 
-/** Group members at other sites (foreignOf) aren't in the tally, and count as not reached. */
 const deliveredShare = (n: Notice): number =>
-  percent({ listed: meant(n) + warnings.foreignOf(n.id), delivered: warnings.tallyOf(n.id).delivered })
+  percent({ listed: meant(n), delivered: warnings.tallyOf(n.id).delivered })
 </script>
 
 <template>

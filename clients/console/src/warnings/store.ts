@@ -13,7 +13,6 @@ import { all, get, query } from '../wire/http'
 import type { Event, ID, KnownDivision, List, Notice, NoticeInfo, NoticeProgress, SilentSite, Tally } from '../wire/types'
 import { deliveryOf, endedThere } from './delivery'
 import { shortCode } from './division'
-import { useForeign } from './foreign'
 import type { Form } from './form'
 import { useGaps } from './gaps'
 import { warns } from './notice'
@@ -57,17 +56,14 @@ export const useWarnings = defineStore('warnings', () => {
    * For each notice: the silent sites, the sites that have stopped sending it (stalled), and failed outlets.
    */
   const gaps = useGaps(() => open.value.length > 0)
-  /** For each notice: how many members of its groups belong to other sites, and so aren't reached. */
-  const foreign = useForeign(notices)
-  const foreignOf = (id: ID): number => foreign.get(id) ?? 0
   const silentOf = (id: ID) => gaps.value.get(id)?.silent?.filter((s) => s.reason) ?? []
   const stalledOf = (id: ID) => gaps.value.get(id)?.stalled ?? []
   /** The people, sites and outlets that a notice doesn't reach. Expiries have none: they need no call. */
   function gapsOf({ id, kind, cause }: Notice): { people: number; sites: SilentSite[]; outlets: number } {
     const none = { people: 0, sites: [], outlets: 0 }
-    if (kind === 'expiry') return none
-    if (cause) return { ...none, people: cause === 'done' ? foreignOf(id) : 0 } // a list finishes without its members at other sites
-    const people = (deliveryOf(tallyOf(id), stalledOf(id)).unreachable ?? 0) + foreignOf(id)
+    if (kind === 'expiry' || (cause && (cause !== 'done' || kind !== 'call_list'))) return none
+    const people = deliveryOf(tallyOf(id), stalledOf(id)).unreachable ?? 0
+    if (cause) return { ...none, people } // a call list has had its time without them
     return { people, sites: silentOf(id), outlets: gaps.value.get(id)?.outlets?.length ?? 0 }
   }
   function unreachedOf(n: Notice): number {
@@ -84,7 +80,6 @@ export const useWarnings = defineStore('warnings', () => {
   function take({ tally, ...n }: NoticeInfo): void {
     if (!notices.has(n.id)) notices.set(n.id, n)
     if (!liveTallies.has(n.id)) liveTallies.set(n.id, tally)
-    foreign.set(n.id, n.foreign?.length ?? 0)
   }
   function onNoticeEvent(n: Notice): void {
     const newAndOpen = !notices.has(n.id) && !n.cause
@@ -165,6 +160,6 @@ export const useWarnings = defineStore('warnings', () => {
   return {
     reads, writes, notices, loads, loaded, failed, older, chosen, form, open, ended, inForce, divisions, own,
     gapsOf, unreachedOf, silentOf, tallyOf, take, follow, readOlder, show, readPlaces, nameOf,
-    stalledOf, foreignOf, leaveCallList,
+    stalledOf, leaveCallList,
   }
 })

@@ -7,7 +7,7 @@ import { useFloor } from '../../src/floor/store'
 import TalkLine from '../../src/floor/TalkLine.vue'
 import GroupRow from '../../src/groups/GroupRow.vue'
 import { useOrdered } from '../../src/groups/ordered'
-import { openOrders, totalsOf } from '../../src/groups/orders'
+import { openOrders } from '../../src/groups/orders'
 import BurstRow from '../../src/journal/BurstRow.vue'
 import { messageRows } from '../../src/messages/table'
 import { useMap } from '../../src/map/store'
@@ -124,12 +124,6 @@ it('marks an exercise’s order in a team leader’s list of missing people', ()
   const hide = show(TeamView)
   expect(at('unconfirmed').textContent).toContain('演练撤离')
   hide()
-})
-
-it('counts a listener on an order’s list among all people', () => {
-  const r = order('o', 1)
-  r.called.push({ unit: 10104, state: 'waiting' })
-  expect(totalsOf(r, { sent: 1 })).toEqual({ all: 2, open: 2, confirmed: 0 })
 })
 
 it('logs the beginning and the end of an exercise, and who confirmed only a signal', () => {

@@ -15,14 +15,18 @@ it('shows the running evacuation and the missing people at a hand-over', async (
   vi.stubGlobal('fetch', () => Promise.resolve(new Response('{"items":[]}')))
   useSession().me = { user: { name: 'li' }, unit: { number: 10101 }, rights: ['talk_anywhere'] } as unknown as Me
   const order = {
-    group: 10001, lines: 1, by: 'wang', node: 'a', start: 1, order: '撤离', called: [{ unit: 10102, state: 'silent' }, { unit: 10103, state: 'answered' }],
+    group: 10001, lines: 1, by: 'wang', node: 'a', start: 1, order: '撤离', until_called_off: true,
+    called: [{ unit: 10102, state: 'silent' }, { unit: 10103, state: 'answered' }],
   }
   useRecord().rollcalls.set('a', { ...order, id: 'a' } as RollCall)
-  useRecord().rollcalls.set('b', { ...order, id: 'b', order: '旧令', end: 2 } as RollCall)
+  useRecord().rollcalls.set('b', { ...order, id: 'b', order: '旧令', end: 2, called_off: 3 } as RollCall)
+  const totals = { meant: 5, confirmed: 2 }
+  useRecord().rollcalls.set('c', { ...order, id: 'c', order: '不再催促', end: 2, cause: 'stopped', totals } as RollCall)
   const hide = show(HandoverSheet, { position: { number: 10901, name: '值班席' }, doing: 'take' })
   await nextTick()
   expect(at('handover-orders').textContent).toContain('1 人未确认：10102')
   expect(at('handover-orders').textContent).not.toContain('旧令')
+  expect(at('handover-orders').textContent).toMatch(/不再催促.*3 人未确认/s)
   await vi.waitFor(() => expect(document.querySelector('.warn')?.textContent ?? '').not.toContain('正在核对')) // everything is loaded
   hide()
   vi.unstubAllGlobals()
@@ -123,7 +127,9 @@ it('awaits no signature for a task that was cancelled, or from somebody who has 
     ({ run: 'r', n, state, step: { kind: 'task' }, result: { asked, objects: [state] } }))
   const messages = states.map((id) =>
     ({ id, at: 2, from: 10101, from_position: 10901, to: [10102, 10103], text: id, sign: true }) as Message)
-  const answerTo = (url: string) => (url.endsWith('/plan-runs/r') ? { run, steps } : { items: [] })
+  const summaries = states.map((id) => ({ id, unconfirmed: [10102, 10103] }))
+  const answerTo = (url: string) =>
+    (url.endsWith('/plan-runs/r') ? { run, steps } : { items: url.includes('/deliveries') ? summaries : [] })
   vi.stubGlobal('fetch', (url: string) => Promise.resolve(new Response(JSON.stringify(answerTo(url)))))
   useSession().me = { user: { name: 'li' }, unit: { number: 10101 }, rights: ['talk_anywhere'] } as unknown as Me
   useRecord().loadMessages = () => Promise.resolve(messages)

@@ -116,7 +116,9 @@ describe('orders to evacuate', () => {
   })
   it('has one total after somebody has joined the group and signed', async () => {
     const setSummary = (people: Summary['people'], done: boolean) =>
-      useDeliveries().summaries.set('a', { id: 'a', state: 'sent', done, people, sites: {}, unreached: [] })
+      useDeliveries().summaries.set('a', {
+        id: 'a', state: 'sent', done, people, sites: {}, unreached: [], totals: { meant: 3, confirmed: people.confirmed! },
+      })
     const called = reactive<RollEntry[]>([{ unit: 1, state: 'answered' }, { unit: 2, state: 'waiting' }])
     setSummary({ sent: 1, confirmed: 2 }, false)
     const hide = showOrder(order('a', 1, called))

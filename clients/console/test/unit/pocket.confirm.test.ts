@@ -9,7 +9,7 @@ it('sends the typed number with the confirmation, and never drops one that it ca
   setActivePinia(createPinia())
   const write = vi.spyOn(useOutbox(), 'write').mockResolvedValue('id')
   const onDone = vi.fn()
-  const notice = { id: 'n', kind: 'alert', colour: 'red', title: '台风红色预警', at: 1, must_confirm: true, answers: {} }
+  const notice = { id: 'n', kind: 'alert', colour: 'red', title: '台风红色预警', at: 1, answers: {} }
   const hide = show(NoticeScreen, { notice, asks: true, onDone })
   async function confirmWith(text: string): Promise<void> {
     Object.assign(at('answer-moved'), { value: text }).dispatchEvent(new Event('input'))

@@ -215,3 +215,27 @@ it('shows the call list to somebody who has confirmed only the order’s signal'
   useFeed().notices.set('list', callList)
   expect(askedIDs()).toEqual(['list'])
 })
+
+async function typeHeadCount(text: string): Promise<void> {
+  Object.assign(at('head-count'), { value: text }).dispatchEvent(new Event('input'))
+  await nextTick()
+}
+
+it('sends a head count with the confirmation, and takes a correction while the order stands', async () => {
+  let hide = show(UrgentScreen)
+  await typeHeadCount('３５人')
+  const closesScreen = vi.spyOn(useAsked(), 'confirm').mockResolvedValue()
+  at('confirm').click()
+  expect(closesScreen).toHaveBeenCalledOnce()
+  await vi.waitFor(() => expect(useOutbox().write).toHaveBeenCalledWith({ kind: 'head_count', order: 'o', moved: 35 }))
+  hide()
+
+  const confirmed = order('answered')
+  useFeed().orders.set('o', { ...confirmed, called: [{ ...confirmed.called[0], moved: 35, counted: 1 }] })
+  hide = show(OrdersView)
+  expect(at('head-count-recorded').textContent).toBe('已记录：已转移 35 人')
+  await typeHeadCount('32')
+  at('head-count').closest('form')!.dispatchEvent(new Event('submit'))
+  await vi.waitFor(() => expect(useOutbox().write).toHaveBeenLastCalledWith({ kind: 'head_count', order: 'o', moved: 32 }))
+  hide()
+})

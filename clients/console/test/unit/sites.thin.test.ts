@@ -3,6 +3,7 @@ import { expect, it } from 'vitest'
 import { type Component, createApp } from 'vue'
 import { i18n } from '../../src/i18n'
 import { shownState } from '../../src/map/marker'
+import { useFeed } from '../../src/phone/feed'
 import SentMarks from '../../src/phone/SentMarks.vue'
 import { backlog, level } from '../../src/sites/condition'
 import SiteRow from '../../src/sites/SiteRow.vue'
@@ -14,9 +15,9 @@ const site = (more: Partial<SiteState> = {}): SiteState => ({
   site: 2, name: '乙镇', state: 'reachable', thin: true, links: [card], waiting: 40, octets: 900, queue,
   acked: 1, taken: 1, ...more,
 })
-function textOf(component: Component, props: Record<string, unknown>): string {
+function textOf(component: Component, props: Record<string, unknown>, pinia = createPinia()): string {
   const root = document.createElement('div')
-  createApp(component, props).use(createPinia()).use(i18n).mount(root)
+  createApp(component, props).use(pinia).use(i18n).mount(root)
   return root.textContent ?? ''
 }
 const row = (s: SiteState, line?: ThinLine) => textOf(SiteRow, { site: s, depth: 0, open: true, line })
@@ -51,5 +52,13 @@ it('has one count of what waits', () => {
 it('tells the sender that a postponed text waits for the network', () => {
   const awaited = [{ site: 2, name: '乙镇', postponed: true }]
   const summary = { people: { waiting: 1 }, sites: { waiting: 1 }, unreached: [], awaited }
-  expect(textOf(SentMarks, { summary })).toMatch(/待发送.*网络恢复后发往：乙镇/s)
+  expect(textOf(SentMarks, { summary })).toMatch(/乙镇还没有收到.*网络恢复后发往：乙镇/s)
+})
+
+it('tells a village head in words that the county lacks a text, without a green tick', () => {
+  const pinia = createPinia()
+  useFeed(pinia).site = { name: '古市镇', teamHidden: false }
+  const summary = { people: { delivered: 1 }, sites: { waiting: 1 }, unreached: [], awaited: [{ site: 1, name: '松阳县' }] }
+  expect(textOf(SentMarks, { summary }, pinia)).toBe('古市镇已收到。松阳县还没有收到。')
+  expect(textOf(SentMarks, { summary: { ...summary, sites: { delivered: 1 }, awaited: [] } })).toContain('已送达 1')
 })

@@ -30,6 +30,7 @@ export async function carry(item: Item, files: Kept[], onProgress: OnProgress, s
     case 'recall': return storeAlert(await postWithNewer<Alert>(`/alerts/${task.alert}/clear`,
       { result: words.value.alarm.mistake }, { press: task.alert, presses: 1 }, id))
     case 'receipt': return outcomeOf(await sendReceipt(task, unit, id))
+    case 'head_count': return outcomeOf(await post(`/orders/${task.order}/reached`, { unit, moved: task.moved }))
     case 'notice': return outcomeOf(await post(`/notices/${task.notice}/receipts`, { state: task.state }, id))
     case 'answer':
       return outcomeOf(await postAged(`/notices/${task.notice}/answers`, { ...task.said, alerted: true }, item))

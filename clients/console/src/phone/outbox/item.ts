@@ -11,6 +11,7 @@ export type Task =
   | { kind: 'recall'; alert: ID }
   /** `order` is confirmed directly if the user isn't a recipient of the order's message. */
   | { kind: 'receipt'; message?: ID; order?: ID; state: ReceiptState }
+  | { kind: 'head_count'; order: ID; moved: number }
   | { kind: 'notice'; notice: ID; state: OwnStep }
   | { kind: 'answer'; notice: ID; said: Statement }
   /** Without a recipient it goes to the duty room. `fit`: shrink its pictures for the link. `later`: send it last. */
@@ -48,7 +49,7 @@ const precedences: Precedence[] = ['flash-override', 'flash', 'immediate', 'prio
 export function rank({ task }: Item): number {
   switch (task.kind) {
     case 'alert': case 'recall': return 0
-    case 'notice': case 'answer': return 1
+    case 'notice': case 'answer': case 'head_count': return 1
     case 'receipt': return task.state === 'signed' ? 1 : 8
     case 'message': return 2 + precedences.indexOf(task.precedence) + (task.later ? 10 : 0)
     case 'report': case 'report_photo': return 2 + precedences.indexOf('immediate')
