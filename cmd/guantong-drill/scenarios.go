@@ -2,6 +2,7 @@ package main
 
 import (
 	"github.com/guantong-net/guantong/testbed/drill/adapters"
+	"github.com/guantong-net/guantong/testbed/drill/agree"
 	"github.com/guantong-net/guantong/testbed/drill/baddays"
 	"github.com/guantong-net/guantong/testbed/drill/desk"
 	"github.com/guantong-net/guantong/testbed/drill/harness"
@@ -138,6 +139,9 @@ var scenarios = []harness.Scenario{
 	{Kind: "run", Name: "night", Needs: harness.OwnMounts, Prepare: sites.RunNight,
 		What: "a night of calls for help, messages, orders, warnings, reports and plans at three levels of " +
 			"sites: witnesses at the devices say whether the API and the pages told the truth"},
+	{Kind: "run", Name: "agree", Prepare: agree.Prepare,
+		What: "random nights of calls for help, takings and ends at a county and a township, with faults: the API " +
+			"and the pages of both sites show what a model says is owed, each thing once"},
 	{Kind: "run", Name: "review", Prepare: review.Run,
 		What: "a night is gathered by its city, played again in Chromium and exported: nothing that the witnesses " +
 			"saw is missing; a timeline of a million items opens at once"},
