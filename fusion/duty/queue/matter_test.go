@@ -253,6 +253,139 @@ func TestACallerWhoIsSafeLeavesTheEndToADispatcher(t *testing.T) {
 	}
 }
 
+func TestBothSitesNameWhoeverAMatterWasLastPassedTo(t *testing.T) {
+	c := newCounty(t)
+	c.below.addDispatcher("li", 102)
+	c.above.addDispatcher("wu", 102)
+	sos := c.below.Do(command.AlertRaise, state.Alert{Unit: c.below.addPerson(1)})
+	c.run(70 * time.Second)
+	c.below.take(state.Alert{ID: sos})
+	for _, x := range []struct {
+		at, other *desk
+		to        string
+	}{{c.below, c.above, "li"}, {c.below, c.above, "zhiban"}, {c.above, c.below, "wu"}, {c.below, c.above, "zhiban"}} {
+		c.run(5 * time.Second)
+		x.at.Do(command.MatterPass, matter.Deed{Matter: sos, To: x.to})
+		c.run(5 * time.Second)
+		c.wantMatter(x.at, queue.SOS, x.to)
+		c.wantMatter(x.other, queue.SOS, state.ForeignName(x.to, x.at.Number))
+	}
+}
+
+func TestWhatIsOutdatedBeforeALinkReturnsIsNotTold(t *testing.T) {
+	c := newCounty(t)
+	d, press := c.below, state.Alert{Unit: c.below.addPerson(1), Device: "phone 1"}
+	d.addDispatcher("li", 102)
+	sos := d.Do(command.AlertRaise, press)
+	c.run(70 * time.Second)
+	d.take(state.Alert{ID: sos})
+	c.run(5 * time.Second)
+	d.Disconnect(c.above.Site)
+	d.Do(command.MatterPass, matter.Deed{Matter: sos, To: "li"})
+	d.take(state.Alert{ID: d.Do(command.AlertRaise, press)})
+	d.Connect(c.above.Site)
+	c.run(time.Minute)
+	c.wantMatter(c.above, queue.SOS, "zhiban@2")
+}
+
+func TestAPleaThatClimbsEndsTheCallersSafetyAboveToo(t *testing.T) {
+	c := newCounty(t)
+	d, caller := c.below, c.below.addPerson(1)
+	sos := d.Do(command.AlertRaise, state.Alert{Unit: caller})
+	c.run(70 * time.Second)
+	d.Do(command.MatterSafe, matter.Deed{Matter: sos})
+	c.run(5 * time.Second)
+	d.write(caller, "还有两人被困，请求救援")
+	c.run(2 * time.Minute)
+	if x := c.wantMatter(c.above, queue.SOS, ""); x.Safe != 0 || x.Counts[queue.Plea] != 1 {
+		t.Errorf("the county has %+v", x)
+	}
+}
+
+func TestTheSiteAboveGetsBothResultsAfterACut(t *testing.T) {
+	c := newCounty(t)
+	d := c.below
+	d.addDispatcher("li", 102)
+	sos := d.Do(command.AlertRaise, state.Alert{Unit: d.addPerson(1)})
+	c.run(70 * time.Second)
+	d.Disconnect(c.above.Site)
+	x := c.wantMatter(d, queue.SOS, "")
+	d.end(x, "误按")
+	d.as("li", command.MatterEnd, matter.Deed{Matter: x.ID, News: x.News, Result: "已送医"})
+	d.Connect(c.above.Site)
+	c.run(time.Minute)
+	if got := c.above.resultsOf(sos); !slices.Equal(got, []string{"zhiban@2 误按", "li@2 已送医"}) {
+		t.Errorf("the results are %q", got)
+	}
+}
+
+func TestTheSiteAboveGetsTheResultWhenAlertsAreClearedOneByOne(t *testing.T) {
+	c := newCounty(t)
+	d, caller := c.below, c.below.addPerson(1)
+	phone := d.Do(command.AlertRaise, state.Alert{Unit: caller, Device: "phone 1"})
+	other := d.Do(command.AlertRaise, state.Alert{Unit: caller, Device: "phone 2"})
+	c.run(70 * time.Second)
+	for _, id := range []fusion.ID{phone, other} {
+		d.Do(command.AlertClear, state.AlertChange{ID: id, Result: "已救出"})
+	}
+	c.run(5 * time.Second)
+	if got := c.above.resultsOf(phone); !slices.Equal(got, []string{"zhiban@2 已救出"}) {
+		t.Errorf("the results are %q", got)
+	}
+}
+
+func TestANeedForSupportRightAfterTheLastOneClimbsToo(t *testing.T) {
+	c := newCounty(t)
+	d := c.below
+	need := state.PersonStatus{Unit: d.addPerson(1), Activity: state.NeedsSupport, At: state.MillisOf(c.Now)}
+	d.Do(command.PersonStatusSet, need)
+	c.run(50 * time.Second)
+	d.Do(command.SupportHandle, state.SupportHandling{Unit: need.Unit, At: need.At})
+	d.end(c.wantMatter(d, queue.Support, "zhiban"), "增援已到")
+	need.At = state.MillisOf(c.Now)
+	d.Do(command.PersonStatusSet, need)
+	c.run(50 * time.Second)
+	d.wantUntaken(1)
+}
+
+func TestTheSiteAboveLearnsThatTheWriterOfAnUnreadPleaIsSafe(t *testing.T) {
+	c := newCounty(t)
+	c.shareGroup()
+	d, caller := c.below, c.below.addPerson(1)
+	sos := d.Do(command.AlertRaise, state.Alert{Unit: caller})
+	c.run(70 * time.Second)
+	d.writeToGroup(caller, "三人被困，请求救援")
+	c.run(5 * time.Second)
+	d.Do(command.MatterSafe, matter.Deed{Matter: sos})
+	c.run(5 * time.Second)
+	if x := c.wantMatter(c.above, queue.SOS, ""); x.Safe == 0 || x.Counts[queue.Plea] != 1 {
+		t.Errorf("the county has %+v", x)
+	}
+}
+
+func TestCasualtiesThatEndedAboveAreNoPleaWhileTheyWaitToBeRead(t *testing.T) {
+	c := newCounty(t)
+	c.below.report(c.below.addPerson(1), map[string]int{"missing": 3})
+	c.run(90 * time.Second)
+	c.above.end(c.wantMatter(c.above, queue.Casualties, ""), "三人已找到")
+	c.run(5 * time.Second)
+	c.wantMatter(c.below, queue.Casualties, "zhiban@1")
+}
+
+func TestACallerWhoWasSafeDuringACutIsSafeAboveAfterIt(t *testing.T) {
+	c := newCounty(t)
+	d := c.below
+	d.Disconnect(c.above.Site)
+	sos := d.Do(command.AlertRaise, state.Alert{Unit: d.addPerson(1)})
+	c.run(70 * time.Second)
+	d.Do(command.MatterSafe, matter.Deed{Matter: sos})
+	d.Connect(c.above.Site)
+	c.run(time.Minute)
+	if x := c.wantMatter(c.above, queue.SOS, ""); x.Safe == 0 {
+		t.Errorf("the county has %+v", x)
+	}
+}
+
 func TestTwoRadiosOfOneChannelAreTwoMatters(t *testing.T) {
 	c := newCounty(t)
 	d, channel := c.below, fusion.NewNumber(2, 700)

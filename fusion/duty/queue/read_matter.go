@@ -58,6 +58,10 @@ func (r *reader) withCarrier(p QueuePart) QueuePart {
 	isOurs := p.site == 0 || p.site == r.site.Number
 	if id := kv.IDAt(r.source, state.CarriedPartsKey().ID(p.mark)); !id.IsZero() {
 		a := r.latest(id)
+		if p.Kind == Support && !a.ID.IsZero() && max(a.Raised, a.Pressed) < p.Since {
+			p.mark = fusion.ID{} // the mark is that of the person's previous need, and is deleted first
+			return p
+		}
 		p.carried, p.carriedIn, p.Stage, p.TakenBy = true, a.Matter(), a.Stage, cmp.Or(a.AckedBy, a.ClearedBy)
 	} else if p.Exercise != "" && isOurs && matter.ExerciseIsOver(r.source, p.Since) {
 		p.mark = fusion.ID{} // a scenario has sent it, or it would be real by now

@@ -129,11 +129,19 @@ func (b *Book) Hand(m *Matter, user string) {
 	if m.TakenBy == user {
 		return
 	}
-	m.TakenBy, m.TakenAt, m.Position = user, b.now, 0
+	m.TakenBy, m.TakenAt, m.Position, m.Passed = user, b.now, 0, false
 	for _, p := range kv.List[state.Position](b.store, table.Position.Key()) {
 		if p.Occupant == user {
 			m.Position = p.Number
 		}
+	}
+}
+
+// Pass hands a matter that is taken to another user.
+func (b *Book) Pass(m *Matter, user string) {
+	if m.TakenBy != user {
+		b.Hand(m, user)
+		m.Passed = true
 	}
 }
 
@@ -170,7 +178,8 @@ func (b *Book) End(m *Matter, r Result) {
 // Told is what another site has done about a part that it has too.
 type Told struct {
 	TakenBy string
-	Result  Result // By is empty unless the matter has ended there
+	Passed  state.Millis // when it was passed to TakenBy; 0: they took it while it waited
+	Result  Result       // By is empty unless the matter has ended there
 	Safe    bool
 }
 
@@ -186,7 +195,8 @@ func (b *Book) Hear(part fusion.ID, t Told, mayTell func(Part) bool) {
 	if t.Result.By != "" {
 		m.AddResult(t.Result)
 	}
-	if t.TakenBy != "" && m.State != Ended && (m.TakenBy == "" || siteOf(m.TakenBy) == siteOf(t.TakenBy)) {
+	isTakersSite, isTakenOver := m.TakenBy == "" || siteOf(m.TakenBy) == siteOf(t.TakenBy), t.Passed > m.TakenAt
+	if t.TakenBy != "" && m.State != Ended && (isTakersSite || isTakenOver) {
 		b.Hand(m, t.TakenBy)
 	}
 	if t.Safe && m.Safe == 0 && m.State != Ended && !m.hasGraveAfter(i) {

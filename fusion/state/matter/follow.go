@@ -147,7 +147,7 @@ func (b *Book) join(x cause) {
 	if x.Unit != state.DutyRoom(x.Unit) && m.Incident.IsZero() {
 		m.Unit = cmp.Or(m.Unit, x.Unit)
 	}
-	if x.risksLife() && !x.Carrier {
+	if x.risksLife() && !x.IsOwnCarrier() {
 		m.Safe = 0
 	}
 	b.add(m, x.Part)

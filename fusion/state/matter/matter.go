@@ -31,7 +31,8 @@ type Matter struct {
 	News  int    `json:"news"`
 	Parts []Part `json:"parts"` // in the order in which they came
 
-	About fusion.ID `json:"-" cbor:"about"` // stands for the person or incident: see AboutPerson
+	About  fusion.ID `json:"-" cbor:"about"`            // stands for the person or incident: see AboutPerson
+	Passed bool      `json:"-" cbor:"passed,omitempty"` // TakenBy has it from another dispatcher, which no alert says
 }
 
 // State says how far a matter has come.
@@ -106,10 +107,12 @@ func (m Matter) Lead() Part {
 		switch {
 		case !p.Over:
 			return 0
-		case p.IsOwed():
+		case p.IsOwed() && (m.Incident.IsZero() || p.Object != MessageObject):
 			return 1
+		case p.IsOwed(): // a text that only announces a report
+			return 2
 		}
-		return 2
+		return 3
 	}
 	if len(m.Parts) == 0 {
 		return Part{}

@@ -50,7 +50,7 @@ func pass(c *apply.Change, b *matter.Book, m *matter.Matter, d matter.Deed) erro
 		return refuse.Conflict("matter_not_taken", "only a matter that is taken can be passed on")
 	}
 	c.Detail = m.TakenBy + " to " + d.To
-	b.Hand(m, d.To)
+	b.Pass(m, d.To)
 	return nil
 }
 

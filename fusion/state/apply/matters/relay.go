@@ -2,6 +2,7 @@ package matters
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -24,42 +25,60 @@ type toldOp struct {
 	EndedBy string      `cbor:"3,keyasint,omitempty"`
 	Result  string      `cbor:"4,keyasint,omitempty"`
 	Safe    bool        `cbor:"5,keyasint,omitempty"`
+
+	Passed state.Millis `cbor:"6,keyasint,omitempty"` // as in matter.Told
+	Unread []fusion.ID  `cbor:"7,keyasint,omitempty"` // further pleas, of which only Safe is true
+	Awaits []fusion.ID  `cbor:"8,keyasint,omitempty"` // alerts on the same way, which this op may overtake
 }
 
-// toldOf returns what this site has done about a matter, or false if the alerts' ops say it all.
+// toldOf returns what this site has done about a matter, apart from ending it, or false if the alerts' ops say it all.
 func toldOf(m matter.Matter) (x toldOp, isNews bool) {
 	x.Safe = m.Safe != 0
 	if matter.IsLocal(m.TakenBy) {
-		x.TakenBy = m.TakenBy
-	}
-	for _, r := range m.Results {
-		if matter.IsLocal(r.By) {
-			x.EndedBy, x.Result = r.By, r.Text
+		if x.TakenBy = m.TakenBy; m.Passed {
+			x.Passed = m.TakenAt
 		}
 	}
-	hasPlea, isPassedOn := false, x.TakenBy != ""
 	for _, p := range m.Parts {
-		isPlea := p.Kind == matter.Plea && p.Object == matter.MessageObject && !p.Unread
-		if isPlea || (p.Object == matter.AlertObject && p.Kind.RisksLife()) {
-			x.Parts, hasPlea, isPassedOn = append(x.Parts, p.ID), hasPlea || isPlea, isPassedOn && p.TakenBy != x.TakenBy
+		if isReadPlea(p) || (p.Object == matter.AlertObject && p.Kind.RisksLife()) {
+			x.Parts = append(x.Parts, p.ID)
+		} else if x.Safe && p.Kind == matter.Plea {
+			x.Unread = append(x.Unread, p.ID)
 		}
 	}
-	return x, len(x.Parts) > 0 && (x.Safe || x.Result != "" || isPassedOn || (hasPlea && x.TakenBy+x.EndedBy != ""))
+	return x, len(x.Parts) > 0 && (x.Safe || x.Passed != 0 || (hasPlea(m) && x.TakenBy != ""))
 }
 
+func isReadPlea(p matter.Part) bool {
+	return p.Kind == matter.Plea && p.Object == matter.MessageObject && !p.Unread
+}
+
+func hasPlea(m matter.Matter) bool { return slices.ContainsFunc(m.Parts, isReadPlea) }
+
 func tellOtherSites(c *apply.Change, change matter.Change) {
-	before, _ := toldOf(change.Before)
-	x, isNews := toldOf(change.After)
-	if !isNews || !matter.IsLocal(c.Cmd.By) || string(c.Encode(before)) == string(c.Encode(x)) {
-		return
+	m := change.After
+	before, wasNews := toldOf(change.Before) // that op may still wait for the link, and must then be replaced
+	x, isNews := toldOf(m)
+	if (isNews || wasNews) && matter.IsLocal(c.Cmd.By) && string(c.Encode(before)) != string(c.Encode(x)) {
+		tell(c, m, "matter "+m.ID.String(), x)
 	}
-	if change.After.State != matter.Ended { // one alert of several has ended
-		x.EndedBy, x.Result = "", ""
+	// A result is told once the whole matter has ended. Each has its own op, so that none replaces another.
+	for i, r := range m.Results {
+		wasTold := change.Before.State == matter.Ended && slices.Contains(change.Before.Results, r)
+		if m.State == matter.Ended && matter.IsLocal(r.By) && !wasTold && (r.Text != "" || hasPlea(m)) {
+			x.EndedBy, x.Result = r.By, r.Text
+			tell(c, m, fmt.Sprint("matter ", m.ID, " result ", i), x)
+		}
 	}
-	about := "matter " + change.After.ID.String()
+}
+
+func tell(c *apply.Change, m matter.Matter, about string, x toldOp) {
 	for _, to := range sitesConcerned(c, x.Parts) {
-		o := op.Op{ID: c.OwnOpID(about, to), Type: op.MatterTold, Precedence: uint8(fusion.Routine), // it follows its plea
-			Exercise: change.After.Exercise}
+		x.Awaits = slices.DeleteFunc(slices.Clone(x.Parts), func(id fusion.ID) bool {
+			a, _ := kv.Get[state.Alert](c, table.Alert.OfID(id))
+			return !a.CallsInvolve(to)
+		})
+		o := op.Op{ID: c.OwnOpID(about, to), Type: op.MatterTold, Precedence: uint8(fusion.Routine), Exercise: m.Exercise}
 		c.Send(ledger.Letter{Op: o, About: about, Fleeting: true}, x, []fusion.Site{to})
 	}
 }
@@ -89,14 +108,31 @@ func isBelow(r kv.Source, s, other fusion.Site) bool {
 	return slices.Contains(state.SitesAbove(r, s), other)
 }
 
+// fileNow files an alert or a plea that has come in this same command, whose events are followed only at its end.
+func fileNow(c *apply.Change, b *matter.Book, id fusion.ID) {
+	if b.Matter(matter.Deed{Part: id}) != nil {
+		return
+	}
+	if a, there := kv.Get[state.Alert](c, table.Alert.OfID(id)); there {
+		b.Follow(state.Event{Type: "alert", Data: a})
+	} else if m, there := kv.Get[state.Message](c, table.Message.OfID(id)); there {
+		b.Follow(state.Event{Type: "message", Data: m})
+	}
+}
+
 // takeTold believes a site about its own people, and about those of the sites below it.
 func takeTold(c *apply.Change, x toldOp, o *op.Op, _ uint64) error {
 	if !state.IsUpgraded(c) {
 		return state.ErrNeedsUpgrade
 	}
 	err := cmp.Or(state.CheckLabel("name", x.TakenBy), state.CheckLabel("name", x.EndedBy), state.CheckText(x.Result))
-	if err != nil || len(x.Parts) > matter.MaxParts {
+	if err != nil || len(x.Parts)+len(x.Unread) > matter.MaxParts {
 		return cmp.Or(err, refuse.Bad("bad_payload", "a matter has at most %d parts", matter.MaxParts))
+	}
+	for _, id := range x.Awaits {
+		if !kv.Has(c, table.Alert.OfID(id)) {
+			return state.ErrWaits{Ref: state.AlertRef(id)}
+		}
 	}
 	foreign := func(user string) string {
 		if user == "" {
@@ -104,12 +140,18 @@ func takeTold(c *apply.Change, x toldOp, o *op.Op, _ uint64) error {
 		}
 		return state.ForeignName(user, o.Origin)
 	}
-	told := matter.Told{TakenBy: foreign(x.TakenBy), Safe: x.Safe,
+	told := matter.Told{TakenBy: foreign(x.TakenBy), Passed: x.Passed, Safe: x.Safe,
 		Result: matter.Result{By: foreign(x.EndedBy), At: c.At(), Text: x.Result}}
 	mayTell := func(p matter.Part) bool { return p.Unit.Site() == o.Origin || isBelow(c, p.Unit.Site(), o.Origin) }
 	b := bookOf(c)
+	for _, id := range slices.Concat(x.Parts, x.Unread) {
+		fileNow(c, b, id)
+	}
 	for _, id := range x.Parts {
 		b.Hear(id, told, mayTell)
+	}
+	for _, id := range x.Unread {
+		b.Hear(id, matter.Told{Safe: x.Safe}, mayTell)
 	}
 	closeBook(c, b)
 	return nil

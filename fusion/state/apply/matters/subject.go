@@ -107,7 +107,7 @@ func handOver(c *apply.Change, b *matter.Book, h state.Handover) {
 			c.NoteCut("", "交接班时未结事项过多，未能全部移交。其余事项请在待办中接手。")
 			return
 		}
-		b.Hand(b.Matter(matter.Deed{Matter: m.ID}), h.To)
+		b.Pass(b.Matter(matter.Deed{Matter: m.ID}), h.To)
 	}
 }
 
