@@ -234,7 +234,9 @@ func (v *sight) compareList(s *subject, at int) (figure, what string) {
 		return "", ""
 	}
 	for u, has := range a.answered {
-		entries := slices.DeleteFunc(slices.Clone(list.Called), func(e state.RollEntry) bool { return e.Unit != u.unit })
+		entries := slices.DeleteFunc(slices.Clone(list.Called), func(e state.RollEntry) bool {
+			return e.Unit != u.unit
+		})
 		switch {
 		case len(entries) == 0:
 			return vanished, u.name + " isn't listed"
@@ -281,8 +283,8 @@ func describe(rows []queue.QueueItem) (s string) {
 	for _, row := range rows {
 		s += fmt.Sprintf("[%s, taken by %q, safe %t:", row.Lead.Kind, row.Lead.TakenBy, row.Safe != 0)
 		for _, p := range row.Parts {
-			s += fmt.Sprintf(" (%s %s %q, unread %t, over %t, taken by %q)", p.Kind, p.Object, p.Words, p.Unread, p.Over,
-				p.TakenBy)
+			s += fmt.Sprintf(" (%s %s %q, unread %t, over %t, taken by %q)", p.Kind, p.Object, p.Words, p.Unread,
+				p.Over, p.TakenBy)
 		}
 		s += "]"
 	}

@@ -15,7 +15,8 @@ import (
 // choosesOldRoutes decides for one deed. Only a matter's own route can read casualties whose alert is taken.
 func (n *night) choosesOldRoutes(s *subject, by *user) bool {
 	m := &s.matters[by.site]
-	needsMatter := by.site != s.home && m.has(func(p part) bool { return p.kind == casualties && p.unread && !p.sounds })
+	needsMatter := by.site != s.home &&
+		m.has(func(p part) bool { return p.kind == casualties && p.unread && !p.sounds })
 	return (n.rand.IntN(2) == 0 && !needsMatter) || !n.hasMatters
 }
 
@@ -58,7 +59,8 @@ func (n *night) readPart(ctx context.Context, by *user, p queue.QueuePart) error
 		if i < 0 {
 			return fmt.Errorf("unit %s has no status: %w", p.Unit, err)
 		}
-		return n.post(ctx, by, "/person-statuses/"+p.Key+"/handled", wire.SupportHandledRequest{At: statuses.Items[i].At}, nil)
+		body := wire.SupportHandledRequest{At: statuses.Items[i].At}
+		return n.post(ctx, by, "/person-statuses/"+p.Key+"/handled", body, nil)
 	}
 	return nil
 }
@@ -72,7 +74,8 @@ func (n *night) sendEnding(ctx context.Context, s *subject, e ending, oldRoutes 
 		return err
 	}
 	for _, a := range n.seen[e.by.site].alertsOf(s, state.AlertRaised, state.AlertAcknowledged) {
-		if err := n.post(ctx, e.by, "/alerts/"+a.ID.String()+"/clear", map[string]any{"result": e.result}, nil); err != nil {
+		body := map[string]any{"result": e.result}
+		if err := n.post(ctx, e.by, "/alerts/"+a.ID.String()+"/clear", body, nil); err != nil {
 			return err
 		}
 	}

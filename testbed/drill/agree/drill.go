@@ -29,14 +29,15 @@ type drill struct {
 type night struct {
 	*drill
 	model
-	seed       uint64
-	rand       *rand.Rand
-	sites      *federation.Federation
-	places     [2]*place
-	hasMatters bool // release 0.4 hasn't
-	seen       [2]*sight
-	serial     int
-	counted    map[string]bool
+	seed        uint64
+	rand        *rand.Rand
+	sites       *federation.Federation
+	places      [2]*place
+	hasMatters  bool // release 0.4 hasn't
+	lacksQuorum bool
+	seen        [2]*sight
+	serial      int
+	counted     map[string]bool
 }
 
 // Prepare prepares the drill.
@@ -125,8 +126,14 @@ func (n *night) script() []step {
 	}
 	for i, j := range n.rand.Perm(len(faults)) {
 		f := faults[j]
-		script[i*share+share/2-1] = func(ctx context.Context) error { n.note(nil, "begin: %s", f.name); return f.begin(ctx) }
-		script[(i+1)*share-1] = func(ctx context.Context) error { n.note(nil, "end: %s", f.name); return f.end(ctx) }
+		script[i*share+share/2-1] = func(ctx context.Context) error {
+			n.note(nil, "begin: %s", f.name)
+			return f.begin(ctx)
+		}
+		script[(i+1)*share-1] = func(ctx context.Context) error {
+			n.note(nil, "end: %s", f.name)
+			return f.end(ctx)
+		}
 	}
 	return script
 }

@@ -52,13 +52,16 @@ func (n *night) words(s *subject, text string) string {
 // the rules leave open which of two takers counts.
 func (n *night) choose(fits func(s *subject, at int) bool) (*subject, int) {
 	for _, i := range n.rand.Perm(2 * len(n.subjects)) {
-		if s, at := n.subjects[i/2], i%2; !s.spoiled && !s.workedAt[1-at] && fits(s, at) {
+		if s, at := n.subjects[i/2], i%2; !s.spoiled && !s.workedAt[1-at] && n.playsAt(at) && fits(s, at) {
 			s.workedAt[at] = n.isCut
 			return s, at
 		}
 	}
 	return nil, 0
 }
+
+// playsAt keeps the few steps without a quorum at the site that has lost it.
+func (n *night) playsAt(at int) bool { return at == county || !n.lacksQuorum }
 
 // maxParts keeps a matter so small that its row and its alerts quote all of it.
 const maxParts = 5
@@ -113,12 +116,17 @@ func (n *night) needSupport(ctx context.Context) error {
 	}
 	n.note(s, "needs support")
 	n.come(s, support, needsSupport, false)
-	return n.call(ctx, s.person, http.MethodPut, "/me/status", wire.PersonStatusRequest{Activity: state.NeedsSupport}, nil)
+	status := wire.PersonStatusRequest{Activity: state.NeedsSupport}
+	return n.call(ctx, s.person, http.MethodPut, "/me/status", status, nil)
 }
 
 func (n *night) report(kind string) step {
 	return func(ctx context.Context) error {
-		s := n.newSubject(min(n.rand.IntN(4), township))
+		at := min(n.rand.IntN(4), township)
+		if !n.playsAt(at) {
+			at = county
+		}
+		s := n.newSubject(at)
 		form := state.ReportForm{Kind: "11D01", Title: n.words(s, "后山村")}
 		if kind == casualties {
 			form.Counts = map[string]int{"missing": 3}
@@ -213,7 +221,8 @@ func (n *night) changeShift(ctx context.Context) error {
 	desks[0], desks[1] = desks[1], desks[0]
 	n.note(nil, "%s hands over to %s", desks[1].name, desks[0].name)
 	n.handOver(desks[1], desks[0])
-	return n.sitDown(ctx, desks[0])
+	// A site frees the seat of somebody who has no page open, so the leaver sits down once more.
+	return errors.Join(n.sitDown(ctx, desks[1]), n.sitDown(ctx, desks[0]))
 }
 
 // giveOrder has the county order the shared group, one order at a time.
@@ -276,10 +285,12 @@ func (n *night) faults() []fault {
 		for _, node := range above.Others(above.node) {
 			node.Kill()
 		}
+		n.lacksQuorum = true
 		return cut(ctx)
 	}
 	regainQuorum := func(ctx context.Context) error {
 		others := above.Others(above.node)
+		n.lacksQuorum = false
 		return errors.Join(others[0].Up(ctx), others[1].Up(ctx), heal(ctx))
 	}
 	return []fault{
