@@ -1,19 +1,15 @@
 import { defineStore } from 'pinia'
-import { useAlertMatters } from './alerts/matters'
 import { useAnswerMatters } from './answers/matters'
 import { useHeldMatters } from './arrivals/matters'
 import { useCallMatters } from './calls/call_matters'
-import { useMissedMatters } from './calls/missed'
 import { useConferenceMatters } from './conference/matters'
 import { useNotifyMatters } from './desktop/matters'
 import { useLeftOutMatters, useLostOrderMatters, useOrderedMatters, useUnheardMatters } from './groups/desk_matters'
-import { useLiftedMatters } from './groups/lifted'
 import { useOrderMatters } from './groups/matters'
 import { useLinkMatters } from './links/matters'
-import { useTextMatters } from './messages/matters'
+import { useMatterRows } from './matter/matters'
 import { useOwnMessageMatters } from './messages/own_matters'
 import { usePartnerMatters } from './partners/matters'
-import { useSupportMatters } from './people/matters'
 import { useEnrolmentMatters } from './phone/invite/matters'
 import { usePlanMatters } from './plans/matters'
 import { useRequestMatters } from './queue/matters'
@@ -33,10 +29,10 @@ export const useMatters = defineStore('matters', () => {
     useStatusMatters(), useRequestMatters(), useLinkMatters(),
 
     // People who need help, and incidents.
-    useAlertMatters(), useReportMatters(), useSupportMatters(), useTextMatters(), useMissedMatters(),
+    useMatterRows(), useReportMatters(),
 
     // Orders, warnings, calls and other work.
-    useOrderedMatters(), useOwnNoticeMatters(), useOrderMatters(), useLiftedMatters(), useLostOrderMatters(),
+    useOrderedMatters(), useOwnNoticeMatters(), useOrderMatters(), useLostOrderMatters(),
     useLeftOutMatters(), useHeldMatters(), useSignoffMatters(), useNoticeMatters(), useAnswerMatters(),
     useCallMatters(), useConferenceMatters(), useUnheardMatters(), useOwnMessageMatters(),
     usePlanMatters(), usePartnerMatters(), useEnrolmentMatters(), useNotifyMatters(),

@@ -8,18 +8,19 @@ import { useRecord } from '../record/store'
 import { isElsewhere, nameWithSite } from '../sites/person'
 import { useStatus } from '../status/store'
 import type { Alert } from '../wire/types'
+import { useAlerts } from './store'
 import { supportOf, teamNames } from './support'
 
 /** Names the teams that are in a group with an alert's sender. A click opens that group's history, unless `plain`. */
 const props = defineProps<{ alert: Alert; plain?: boolean }>()
 const [record, people, card] = [useRecord(), usePeople(), useCard()]
-const [status, { t }] = [useStatus(), useI18n()]
+const [alerts, status, { t }] = [useAlerts(), useStatus(), useI18n()]
 const group = computed(() => supportOf(props.alert)?.number)
 const leftOut = useLeftOut()
 watchEffect(() => { if (group.value) void record.needMembers(group.value) })
 watch(group, (n) => { if (n) leftOut.load(n).catch(() => undefined) }, { immediate: true })
 const teams = computed(() => {
-  const atDesks = [props.alert.acked_by, ...record.positionList.map((p) => p.occupant)]
+  const atDesks = [props.alert.acked_by, alerts.takerOf(props.alert), ...record.positionList.map((p) => p.occupant)]
   const others = [props.alert.unit, ...atDesks.map((user) => record.people.get(user ?? ''))]
   const helpers = people.membersOf.get(group.value ?? 0)?.filter((unit) => !others.includes(unit)) ?? []
   const offline = helpers.filter((unit) => !status.online(unit) && !isElsewhere(unit)).map(record.nameOf).join('、')

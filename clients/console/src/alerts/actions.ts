@@ -4,16 +4,13 @@ import { useMap } from '../map/store'
 import { useTools } from '../map/tools/store'
 import { callPerson } from '../people/call'
 import { usePeople } from '../people/store'
-import { openDialog } from '../queue/dialog'
-import { some, type Action, type Matter } from '../queue/matter'
+import { some, type Action } from '../queue/matter'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { isElsewhere } from '../sites/person'
 import type { Alert } from '../wire/types'
-import ClearDialog from './ClearDialog.vue'
 import { fromPhone, fromTerminal } from './presses'
 import { hasSender, type Reach } from './reach'
-import { useAlerts } from './store'
 import { canTalk, talk } from './talk'
 
 /** Whether a call is worth trying. Another site's sender may use a phone's page, and an offline page doesn't ring. */
@@ -23,13 +20,11 @@ export function mayCall(a: Alert, { cutOff, textOnly, mobile }: Reach): boolean 
   return !cutOff && !textOnly && (usePeople().rings(a.unit) || !(isElsewhere(a.unit) || fromPhone(a)))
 }
 
-/** An alert is taken first. After that, the next action is the best way to its sender. */
-export function actionsOf(a: Alert, reach: Reach): Pick<Matter, 'next' | 'actions'> {
+/** The ways to reach and to help an alert's sender, the best first. */
+export function waysTo(a: Alert, reach: Reach): Action[] {
   const { t } = i18n.global
   const action = (name: string, key: string, run: () => unknown): Action =>
     ({ label: t(key), run, testid: `alert-${a.id}-${name}` })
-  // A unit sees its group's alerts, but only dispatchers can take or close them.
-  const handles = useSession().has('talk_anywhere')
   const [place, sender] = [useMap().placeOf(a), hasSender(a) ? a.unit : undefined]
 
   const speak = !reach.cutOff && !reach.textOnly && !useRecord().isGone(a.unit) && canTalk(a)
@@ -38,16 +33,9 @@ export function actionsOf(a: Alert, reach: Reach): Pick<Matter, 'next' | 'action
     && { ...action('call', 'people.call', () => callPerson(a.unit, !a.exercise)), testid: `reach-${a.unit}` }
   const write = !!sender && (fromPhone(a) || fromTerminal(a) || reach.textOnly)
     && action('write', 'card.write', () => useCard().write(a.unit))
-  const nearest = handles && place && action('nearest', 'map.nearest.find', () => useTools().findNearest(place, sender))
+  const nearest = useSession().has('talk_anywhere') && place
+    && action('nearest', 'map.nearest.find', () => useTools().findNearest(place, sender))
   const card = sender && action('card', 'alerts.card', () => useCard().open(sender))
   const [best, ...ways] = reach.textOnly ? some(write, call) : some(speak, call, write)
-
-  if (a.state === 'raised') {
-    const take = handles ? action('ack', 'queue.take', () => useAlerts().ack(a)) : undefined
-    return { next: take, actions: some(best, nearest, ...ways, card) }
-  }
-  // Closing goes through a dialog, which records the result.
-  const close = handles && { ...action('clear', 'queue.close', () => openDialog(ClearDialog, { id: a.id })), ends: true }
-  const [next, ...actions] = some(best, nearest, ways[0], close, ...ways.slice(1), card)
-  return { next, actions }
+  return some(best, nearest, ...ways, card)
 }

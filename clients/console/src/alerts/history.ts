@@ -21,11 +21,14 @@ export function siteName(n: number): string {
   return n === site?.number ? site.name : useSites().nameOf(n)
 }
 
-export function takenWords(a: Alert): string {
-  const { person, site } = personAndSite(a.acked_by)
-  const by = site ? t('alerts.person_of', { person: userAt(site, person), site: siteName(site) }) : useRecord().personOf(person)
-  return t('queue.taken', { by })
+/** A user's full name, with their site if that is another one. */
+export function userWithSite(user?: string): string {
+  const { person, site } = personAndSite(user)
+  if (!site) return useRecord().personOf(person)
+  return t('alerts.person_of', { person: userAt(site, person), site: siteName(site) })
 }
+
+export const takenWords = (user?: string): string => t('queue.taken', { by: userWithSite(user) })
 
 /** What came, whom it climbed to, and who took it. */
 export function historyOf(a: Alert): Step[] {
@@ -39,6 +42,7 @@ export function historyOf(a: Alert): Step[] {
     ...askedSites(a).map(({ site, at, had }) =>
       ({ at, text: t('alerts.asked', { site: siteName(site) }) + (had ? '' : t('alerts.no_answer')), testid: `${id}-way` })),
     a.state === 'raised' && a.stage >= TELEPHONES && { text: t('alerts.telephones') },
-    a.state === 'acknowledged' && { at: a.acked_at, text: dotted(takenWords(a), !!a.acked_position && nameOf(a.acked_position)) },
+    a.state === 'acknowledged'
+      && { at: a.acked_at, text: dotted(takenWords(a.acked_by), !!a.acked_position && nameOf(a.acked_position)) },
   )
 }

@@ -1,22 +1,19 @@
 import { defineStore } from 'pinia'
 import { computed, reactive, ref, watch } from 'vue'
 import { useFloor } from '../floor/store'
-import { i18n } from '../i18n'
 import { useQueue } from '../queue/store'
 import { useLink } from '../session/link'
 import { useSession } from '../session/store'
 import { useRecord } from '../record/store'
 import { dismiss, toast, toasts } from '../ui/toast'
-import { postWithUndo } from '../ui/undo'
 import { useVoice } from '../voice/store'
 import { WireError, post } from '../wire/http'
 import { newID } from '../wire/id'
 import type { Alert, ID, Num } from '../wire/types'
 import { locate } from './locate'
-import { pressesOf, seenOf } from './presses'
+import { pressesOf } from './presses'
 import { refusedForGood, sendAlert } from './send'
 import { alertWords, helpNumbers } from './words'
-import { senderName } from './zone'
 
 /** An emergency raised here that the server hasn't accepted yet. `failed` is why the last try failed. */
 export interface Raising { id: ID; group?: Num; tries: number; failed?: string }
@@ -74,7 +71,12 @@ export const useAlerts = defineStore('alerts', () => {
   watch(() => record.loaded && session.position?.number, (seated) => {
     if (seated) open.value.filter((a) => a.state === 'acknowledged').forEach(listenToGroup)
   }, { immediate: true })
-  const takenHere = (a: Alert) => a.acked_by === session.name || (!!a.acked_position && a.acked_position === session.position?.number)
+  /** Who answers for an alert now. Its matter may have been passed on. */
+  const takerOf = (a: Alert): string | undefined => queue.itemOf(a.id)?.lead.taken_by ?? a.acked_by
+  const takenHere = (a: Alert) =>
+    takerOf(a) === session.name || (!!a.acked_position && a.acked_position === session.position?.number)
+  const passedHere = computed(() => open.value.filter((a) => a.acked_by !== session.name && takerOf(a) === session.name))
+  watch(passedHere, (now, before) => { now.filter((a) => !before.some(({ id }) => id === a.id)).forEach(listenToGroup) })
   /** The groups in which the senders of this desk's alerts are talking. A phone may have changed its group. */
   const sendersTalks = computed(() => {
     const senders = new Set(open.value.filter(takenHere).map((a) => a.unit))
@@ -83,12 +85,6 @@ export const useAlerts = defineStore('alerts', () => {
   watch(sendersTalks, (talks, before) => {
     for (const talk of talks) if (!before.includes(talk)) listenToGroup({ group: Number(talk) })
   })
-  /** Ends an alert as this desk has seen it. The server refuses if its caller has pressed again meanwhile. */
-  function clear(a: Alert, result: string): void {
-    const [path, seen] = [`/alerts/${a.id}/clear`, seenOf(a)]
-    const words = i18n.global.t('alerts.ending', { who: senderName(a), result })
-    postWithUndo({ about: `${path} ${seen.presses}`, path, body: { result, ...seen }, words })
-  }
 
   /** Raises an alert and retries until the server has it. Adds the location if it is known in time. */
   async function raise(group: Num | undefined): Promise<void> {
@@ -146,7 +142,7 @@ export const useAlerts = defineStore('alerts', () => {
   session.whenOther(() => silenced.clear()) // another user logs in
   watch(sounds, (on) => (on ? voice.tones.startAlarm() : voice.tones.stopAlarm()))
 
-  return { open, unacknowledged, sounds, raising, ack, clear, raise }
+  return { open, unacknowledged, sounds, raising, takerOf, ack, raise }
 })
 
 /** Tells the person at this desk that nobody has their alert, and whom to telephone. It returns the text. */

@@ -1,6 +1,7 @@
 import { useDuty } from '../duty/store'
 import { muster } from '../groups/muster'
 import { i18n } from '../i18n'
+import { takeAlert } from '../matter/deeds'
 import { inBook } from '../record/find'
 import { useRecord } from '../record/store'
 import { isElsewhere } from '../sites/person'
@@ -28,7 +29,7 @@ export function teamNames(units: Num[]): string {
 /** Puts helpers into a group with an alert's sender, and takes the alert. Returns that group. */
 export async function sendSupport(alert: Alert, name: string, helpers: Num[]): Promise<Num> {
   const group = await muster(name, [alert.unit, ...helpers], alert.id)
-  if (alert.state === 'raised') void attempt(() => useAlerts().ack(alert))
+  void attempt(() => takeAlert(alert))
   const teams = teamNames(helpers.filter((unit) => !isElsewhere(unit) && !inBook(unit)))
   const text = t('alerts.support_logged', { who: useRecord().nameOf(alert.unit), teams })
   if (teams) void attempt(() => useDuty().write(text))

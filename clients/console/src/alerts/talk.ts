@@ -2,13 +2,13 @@ import { useFloor } from '../floor/store'
 import { aimAt } from '../groups/muster'
 import { i18n } from '../i18n'
 import { useMap } from '../map/store'
+import { takeAlert } from '../matter/deeds'
 import { canTalkWith, talkWith } from '../people/talk'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { attempt } from '../ui/fault'
 import { toast } from '../ui/toast'
 import type { Alert, Num } from '../wire/types'
-import { useAlerts } from './store'
 import { supportOf } from './support'
 
 /** The helpers' group comes first, so that the sender's answer reaches them too. */
@@ -23,7 +23,7 @@ export const canTalk = (a: Alert): boolean => !!groupOf(a) || canTalkWith(a.unit
 export async function talk(a: Alert): Promise<void> {
   const [floor, map, group] = [useFloor(), useMap(), groupOf(a)]
   // Speech doesn't wait for the record, which may have no quorum.
-  if (a.state === 'raised' && useSession().has('talk_anywhere')) void attempt(() => useAlerts().ack(a))
+  if (useSession().has('talk_anywhere')) void attempt(() => takeAlert(a))
   const place = map.placeOf(a)
   if (place) map.region = [place]
   if (group) {

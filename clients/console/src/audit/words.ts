@@ -10,7 +10,7 @@ export const kinds = {
   people: 'user,key,unit,phone,mumble,tak,extension,member,position,import,contact,contacts,roster,reach',
   groups: 'group,patch',
   calls: 'call,roll_call,conference,break_in,force_clear,monitor',
-  alerts: 'alert,order,incident,report,notice,signoff,template,end_emergency,annotation',
+  alerts: 'alert,matter,order,incident,report,notice,signoff,template,end_emergency,annotation',
   records: 'replay,download,export,object,record_pictures,keep_pictures,audit,timeline,track',
   cameras: 'steer,preset,stream_key,pictures,player_ticket,player_ticket_end',
   plans: 'plan,step,exercise,review,checkup',
@@ -85,6 +85,7 @@ export function detail(a: Audit): string {
   const text = a.detail ?? ''
   if (a.action === 'member.move') return readable(text).join('、')
   if (a.action === 'site.line') return translateOr(`thin.move.${text}`, text)
+  if (a.action === 'matter.pass') return text.split(' to ').map(withLogin).join(' → ')
   const more = /^and (\d+) times more within (\d+) s$/.exec(text)
   if (more) return t('audit.more', { n: more[1], s: more[2] })
   const times = /^from (\d+) to (\d+)/.exec(text)

@@ -2,6 +2,7 @@ import { defineStore } from 'pinia'
 import { computed, onScopeDispose, reactive, watch } from 'vue'
 import { entryOf } from '../groups/orders'
 import { i18n } from '../i18n'
+import { isNew } from '../queue/matter'
 import { useQueue } from '../queue/store'
 import { inBook, siteOf } from '../record/find'
 import { useRecord } from '../record/store'
@@ -27,17 +28,22 @@ export const useOutside = defineStore('outside', () => {
   /** The queue decides. A text that it doesn't know yet goes by its event, so that no plea waits for a request. */
   function waits(m: Message): boolean {
     if (readerOf(m) || readHere.has(m.id)) return false
-    return queue.placeOf(m.id) !== undefined || (!queue.hasJudged(m) && waitsForReader(m))
+    const part = queue.partOf(m.id)
+    if (queue.hasJudged(m) && part) return isNew(part) && isText(m)
+    return !queue.hasJudged(m) && waitsForReader(m) && !(part?.unread && !isNew(part))
   }
-  const isText = (m: Message) => queue.placeOf(m.id) !== undefined || waitsForReader(m)
+  const isText = (m: Message) => ['plea', 'text'].includes(queue.partOf(m.id)?.kind ?? '') || waitsForReader(m)
   const unread = computed(() => {
     if (!session.has('talk_anywhere')) return []
     const held = [...messages.held.values()].filter((m) => !record.messages.has(m.id))
     const texts = [...record.messages.values(), ...held].filter(waits)
     return [...texts, ...messages.flashes.filter(isOrderFromElsewhere)]
   })
+  /** Further words in a matter that is taken sound once, unless they are words of distress. */
+  const isFurther = (m: Message) => queue.itemOf(m.id)?.state === 'taken' && queue.partOf(m.id)?.kind === 'text'
   /** These sound until they are read. */
-  const urgent = computed(() => unread.value.filter((m) => !isOrdinary(m)))
+  const urgent = computed(() => unread.value.filter((m) => !isOrdinary(m) && !isFurther(m)))
+  const orders = computed(() => unread.value.filter((m) => !isText(m)))
   /** The people with unread words. Lists of recipients mark them. */
   const writers = computed(() => new Set(unread.value.filter(isText).map((m) => m.from)))
   /**
@@ -76,5 +82,5 @@ export const useOutside = defineStore('outside', () => {
   onScopeDispose(() => clearInterval(sounding))
   session.whenOther(() => readHere.clear())
 
-  return { unread, urgent, writers, senderOf, read }
+  return { unread, urgent, orders, writers, senderOf, read }
 })

@@ -7,6 +7,7 @@ import { go } from '../ui/view'
 import type { Message, Num } from '../wire/types'
 import { useOutside } from './outside'
 import { useMessages } from './store'
+import { textOf } from './text'
 
 const { t } = i18n.global
 
@@ -29,6 +30,14 @@ export function useOwnMessageMatters(): Source {
     id: m.id, rank: 'order', tone: 'waiting', readFirst: true, title: t('order.lifted'), line: m.text, since: m.at,
     exercise: m.exercise, next: opens(messages.threadsOf(m)[0]),
   })
+  /** Another site's order comes as a flash message. */
+  const orderRow = (m: Message): Matter => ({
+    ...queue.idsOf(m.order ?? m.id), rank: 'own', tone: 'life', readFirst: true, since: m.at,
+    title: dotted(m.order && t('order.title'), outside.senderOf(m)), line: textOf(m),
+    next: { label: t('queue.confirm'), testid: 'outside-read', run: () => outside.read(m) },
+    actions: [{ ...opens(messages.threadsOf(m)[0], 'help-open'), label: t('messages.help_open') }],
+    attrs: { 'data-testid': `outside-${m.id}` },
+  })
   /** An order's message has the order's row. */
   function hasNoRow(m: Message): boolean {
     return !queue.itemOf(m.id) && !outside.unread.includes(m) && ![...record.rollcalls.values()].some((r) => r.message === m.id)
@@ -40,6 +49,7 @@ export function useOwnMessageMatters(): Source {
     const unread = (session.has('talk_anywhere') ? [] : [...record.messages.values()])
       .filter((m) => messages.unread(m) && !urgent.includes(m) && hasNoRow(m))
     return some(messages.unsentIn.length && unsentRow(messages.unsentIn), ...urgent.filter((m) => m.calls_off).map(liftedRow),
+      ...outside.orders.map(orderRow),
       pressing.length && unreadRow(pressing, true), unread.length && unreadRow(unread, false))
   }
   return { rows }

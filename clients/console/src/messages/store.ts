@@ -8,6 +8,7 @@ import { useLink } from '../session/link'
 import { useSession } from '../session/store'
 import { isElsewhere } from '../sites/person'
 import { useDraft } from '../ui/draft'
+import { useDrafts } from '../ui/drafts'
 import { explain } from '../ui/fault'
 import { serverTime } from '../ui/time'
 import { toast } from '../ui/toast'
@@ -18,6 +19,7 @@ import type { Attachment, HeldMessage, Message, Num, Precedence, Receipt, Receip
 import { isOrdinary, receiptStates, type ShownMessage } from './message'
 import { readerOf, waitsForReader } from '../record/inbox'
 import { isProvisional } from '../record/provisional'
+import { keepUnsent } from './unsent'
 import type { Writing } from './writing'
 import { blank, isBlank } from './writing'
 
@@ -86,6 +88,11 @@ export const useMessages = defineStore('messages', () => {
     if (!writings.has(thread)) scope.run(() => writings.set(thread, useDraft(`message ${thread}`, blank)[0].value))
     return writings.get(thread)!
   }
+  // A refused text has its warning after a reload, before its thread is opened.
+  watch(() => session.name, () => {
+    for (const name of [...useDrafts().texts.keys()]) if (/^message \d+$/.test(name)) writing(Number(name.split(' ')[1]))
+  }, { immediate: true })
+  keepUnsent(outgoing)
   function abortUploads(): void { for (const w of writings.values()) for (const i of w.items) i.source?.abort.abort() }
 
   const ownNumbers = computed(() => [session.unit, session.position?.number].filter((n): n is number => !!n))

@@ -3,25 +3,24 @@ import { computed } from 'vue'
 import { useArrivals } from '../arrivals/store'
 import DeliveryMark from '../delivery/DeliveryMark.vue'
 import { useMessages } from '../messages/store'
-import { useQueue } from '../queue/store'
 import { useSignoffs } from '../signoff/store'
 import { stamp } from '../ui/time'
 import { areaOf, partsOf, textOf, warns } from '../warnings/notice'
 import NoticeBadge from '../warnings/NoticeBadge.vue'
 import { useWarnings } from '../warnings/store'
-import type { Notice, QueuePart } from '../wire/types'
+import type { Notice, Num } from '../wire/types'
 import HandoverOverdue from './HandoverOverdue.vue'
 import HandoverPart from './HandoverPart.vue'
+import { isListed } from './open'
 
-/** The hand-over's unread texts from outside, pleas and threads, and unsent or open warnings and call lists. */
-const [messages, warnings, queue] = [useMessages(), useWarnings(), useQueue()]
+/** The hand-over's unread threads, apart from those that are `listed`, and unsent or open warnings and call lists. */
+const { listed } = defineProps<{ listed: Num[] }>()
+const [messages, warnings] = [useMessages(), useWarnings()]
 const [arrivals, signoffs] = [useArrivals(), useSignoffs()]
 const unsent = computed(() => [...arrivals.held, ...signoffs.list])
-const unread = computed(() => queue.parts.filter((p) => p.object === 'message'))
-const isPlea = (p: QueuePart) => p.kind === 'plea' && !p.outside
-const texts = computed(() => unread.value.filter((p) => !isPlea(p)))
-const pleas = computed(() => unread.value.filter(isPlea))
-const threads = computed(() => [...messages.threads.keys()].filter((n) => messages.unreadCount(n)))
+const threads = computed(() => [...messages.threads].filter(([number]) => !listed.includes(number))
+  .map(([number, all]) => ({ number, n: all.filter((m) => messages.unread(m) && !isListed(m)).length }))
+  .filter(({ n }) => n))
 const needsWork = (n: Notice) => warnings.unreachedOf(n) || warnings.tallyOf(n.id).to_call
 const parts = computed(() => [
   { name: 'warnings', rows: warnings.open.filter(warns) },
@@ -36,22 +35,10 @@ function placeOf(n: Notice): string {
 
 <template>
   <HandoverPart
-    v-if="texts.length" v-slot="{ row: m }" icon="siren" level="bad" :rows="texts" none=""
-    :title="$t('duty.unread_texts', { n: texts.length })" data-testid="handover-outside"
-  >
-    {{ stamp(m.since) }} · {{ m.who || $t('queue.stranger') }}：{{ m.words }}
-  </HandoverPart>
-  <HandoverPart
-    v-if="pleas.length" v-slot="{ row: m }" icon="siren" level="bad" :rows="pleas" none=""
-    :title="$t('handover.pleas', { n: pleas.length })" data-testid="handover-pleas"
-  >
-    {{ stamp(m.since) }} · {{ m.who || $t('queue.stranger') }}：{{ m.words }}
-  </HandoverPart>
-  <HandoverPart
-    v-if="threads.length" v-slot="{ row: n }" icon="pen" level="warn" :rows="threads" none=""
+    v-if="threads.length" v-slot="{ row: { number, n } }" icon="pen" level="warn" :rows="threads" none=""
     :title="$t('handover.threads', { n: threads.length })" data-testid="handover-threads"
   >
-    {{ $t('handover.thread', { name: messages.threadName(n), n: messages.unreadCount(n) }) }}
+    {{ $t('handover.thread', { name: messages.threadName(number), n }) }}
   </HandoverPart>
   <HandoverPart
     v-if="unsent.length" v-slot="{ row: x }" icon="warn" level="bad" :rows="unsent" none=""

@@ -8,16 +8,16 @@ import { countdown, notArrived } from '../reports/words'
 import { now } from '../ui/time'
 import HandoverPart from './HandoverPart.vue'
 
-/** The hand-over's incidents with a report or a deadline in the queue, or with a report still on its way up. */
+/** The hand-over's incidents whose own report is due, or still on its way up. */
 const [queue, reports, unarrived] = [useQueue(), useReports(), useUnarrived()]
 const rows = computed(() => {
-  const parts = queue.parts.filter((p) => p.object === 'report' || p.object === 'incident')
+  const parts = queue.parts.filter((p) => p.object === 'incident')
   const onTheirWay = reports.active.map((c) => c.incident).filter((id) => unarrived.of(id))
   return [...new Set([...parts.flatMap((p) => p.incident ?? []), ...onTheirWay])].map((id) => {
     const [chain, own] = [reports.chains.get(id), parts.filter((p) => p.incident === id)]
     return {
       title: chain?.title ?? own.at(0)?.words, exercise: chain?.exercise ?? own.at(0)?.exercise,
-      waiting: own.filter((p) => p.object === 'report').length, next: chain && dueOf(chain), pending: unarrived.of(id),
+      next: chain && dueOf(chain), pending: unarrived.of(id),
     }
   })
 })
@@ -29,7 +29,6 @@ const rows = computed(() => {
     :title="$t('duty.open_reports', { n: rows.length })" data-testid="handover-reports"
   >
     {{ c.title }}
-    <template v-if="c.waiting"> · {{ $t('duty.reports_waiting', { n: c.waiting }) }}</template>
     <template v-if="c.pending"> · {{ notArrived(c.pending) }}</template>
     <template v-if="c.next"> · {{ countdown(c.next, now) }}</template>
   </HandoverPart>

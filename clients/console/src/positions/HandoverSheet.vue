@@ -3,10 +3,6 @@ import { useDraft } from '../ui/draft'
 import Icon from '../ui/Icon.vue'
 import { computed, onMounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { firstPress } from '../alerts/presses'
-import { useAlerts } from '../alerts/store'
-import SupportLine from '../alerts/SupportLine.vue'
-import { senderName } from '../alerts/zone'
 import { useCalls } from '../calls/store'
 import LaterOrders from '../groups/LaterOrders.vue'
 import LiveDelivery from '../delivery/LiveDelivery.vue'
@@ -21,7 +17,6 @@ import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 import { toast } from '../ui/toast'
 import { now, span, stamp, day } from '../ui/time'
-import { writerOf } from '../warnings/words'
 import type { Handover, List, Me, Message, Position, RollCall } from '../wire/types'
 import { get, post } from '../wire/http'
 import { useDuty } from '../duty/store'
@@ -31,7 +26,8 @@ import HandoverPart from './HandoverPart.vue'
 import HandoverPartners from './HandoverPartners.vue'
 import HandoverPlans from './HandoverPlans.vue'
 import HandoverReports from './HandoverReports.vue'
-import { awaitedNames, failures, loadSigning, notes, toSign, unopened, unsignedOf } from './open'
+import { awaitedNames, failures, loadSigning, notes, toSign, unopened, unsignedOf, type Unopened } from './open'
+import OpenMatters from './OpenMatters.vue'
 
 /**
  * Lists everything that is still open when a position is taken or left.
@@ -41,7 +37,6 @@ const props = defineProps<{ position: Position; doing: 'take' | 'leave' | 'note'
 const emit = defineEmits<{ close: [] }>()
 const record = useRecord()
 const session = useSession()
-const alerts = useAlerts()
 const calls = useCalls()
 const duty = useDuty()
 const { t } = useI18n()
@@ -61,12 +56,10 @@ const outgoingUnconfirmed = computed(() => unsignedOf(messagesToCheck.value, pro
 const [siteFaults, partners] = [ref<string[]>([]), usePartners()]
 const faultTitles = computed(() =>
   siteFaults.value.concat(partners.list.filter(partners.isCutOff).map(({ name }) => t('partners.cut_from', { name }))))
-const unreadThreads = ref<string[]>([])
+const unreadThreads = ref<Unopened[]>([])
 const waitingCalls = computed(() => [...calls.waiting, ...calls.list.filter((c) => c.state === 'held')])
 const previousNotes = ref<Handover[]>([])
 const queue = useQueue()
-const missedCalls = computed(() => queue.parts.filter((p) => p.kind === 'missed_call'))
-const needs = computed(() => queue.parts.filter((p) => p.kind === 'support'))
 const unconfirmedText = (m: Message) =>
   t('duty.unconfirmed', { n: awaitedNames(m).length, names: awaitedNames(m).join('、') })
 function orderProgressText(r: RollCall): string {
@@ -125,26 +118,13 @@ async function confirm() {
       >
         {{ x.title }} {{ x.place }} · {{ $t(`duty.level_${x.level ?? 0}`) }} · {{ span(now - x.began) }}
       </HandoverPart>
-      <HandoverPart
-        v-slot="{ row: a }" icon="siren" level="bad" :title="$t('handover.alerts', { n: alerts.open.length })" :rows="alerts.open"
-        :none="$t('handover.no_alerts')"
-      >
-        {{ a.carries ? senderName(a) : nameWithSite(a.unit) }} · {{ stamp(firstPress(a)) }} · {{ $t(`alerts.state.${a.state}`) }}
-        {{ writerOf(a.acked_by ?? '') }} {{ a.text }}
-        <SupportLine :alert="a" plain />
-      </HandoverPart>
-      <HandoverPart
-        v-if="needs.length" v-slot="{ row: p }" icon="siren" level="bad" :rows="needs" none=""
-        :title="`${$t('people.activity.needs_support')} ${needs.length}`" data-testid="handover-needs"
-      >
-        {{ stamp(p.since) }} · {{ p.who }}
-      </HandoverPart>
-      <HandoverNotices />
+      <OpenMatters />
+      <HandoverNotices :listed="unreadThreads.map((x) => x.from)" />
       <HandoverPart
         v-if="unreadThreads.length" v-slot="{ row }" icon="pen" level="warn" :rows="unreadThreads" none=""
         :title="$t('handover.unopened', { n: unreadThreads.length })" data-testid="handover-unopened"
       >
-        {{ row }}
+        {{ row.line }}
       </HandoverPart>
       <HandoverPlans />
       <HandoverReports />
@@ -180,13 +160,6 @@ async function confirm() {
         :none="$t('duty.no_waiting')"
       >
         {{ calls.partyOf(c) }} · {{ $t(`calls.state.${c.state}`) }} {{ span(now - c.since) }}
-      </HandoverPart>
-      <HandoverPart
-        v-if="!checking" v-slot="{ row: c }" icon="phone" level="warn" :title="$t('calls.missed_n', { n: missedCalls.length })"
-        :rows="missedCalls" :none="queue.failed ? '…' : $t('handover.no_missed')"
-        data-testid="handover-missed"
-      >
-        {{ stamp(c.since) }} · {{ c.who }}
       </HandoverPart>
       <HandoverPart
         v-slot="{ row: f }" icon="warn" level="warn" :title="$t('duty.failures', { n: faultTitles.length })" :rows="faultTitles" :none="$t('duty.no_failures')"

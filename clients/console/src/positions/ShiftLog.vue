@@ -18,6 +18,7 @@ import { saveTable } from '../ui/table'
 import { clock, day, fromField, now, stamp, toField } from '../ui/time'
 import type { Handover, Incident, List, Position } from '../wire/types'
 import { all, get, query } from '../wire/http'
+import OpenMatters from './OpenMatters.vue'
 import { shiftBegan } from './shift'
 
 const POLL_MS = 15_000
@@ -94,6 +95,7 @@ const save = () => saveTable(`${t('duty.log')} ${props.position.name} ${day(from
     <EntryLine v-if="duty.writes" @written="load" />
     <p v-if="stale && readAt" class="warn" role="status">{{ $t('duty.log_stale', { at: clock(readAt) }) }}</p>
     <LineTable :lines="shown" @changed="load" />
+    <div v-if="duty.writes && !to" data-testid="log-open"><OpenMatters /></div>
     <div class="row">
       <h3 class="grow">{{ $t('duty.past') }}</h3>
       <button v-if="duty.writes" class="noprint" data-testid="incident-new" @click="duty.opening = {}">{{ $t('duty.open') }}</button>

@@ -1,6 +1,7 @@
 import { useDeliveries } from '../delivery/store'
 import { textOf } from '../messages/text'
 import { usePlans } from '../plans/store'
+import { useQueue } from '../queue/store'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { title } from '../situation/words'
@@ -53,6 +54,10 @@ function awaitedFrom(m: Message): Num[] {
   return unconfirmed.filter((n) => !task?.result.asked?.some((a) => a.number === n && a.answered))
 }
 
+/** Whether the sheet has a message already, in its matter or as an order. */
+export const isListed = (m: Message): boolean =>
+  !!useQueue().itemOf(m.id) || [...useRecord().rollcalls.values()].some((r) => r.message === m.id && !r.end)
+
 /** Messages that the position or its occupant still has to sign for. */
 export function toSign(list: Message[], position: Position): Message[] {
   const record = useRecord()
@@ -61,7 +66,7 @@ export function toSign(list: Message[], position: Position): Message[] {
   const asksUs = (m: Message) => m.to.some((to) => own.some((n) => to === n || record.members.has(`${to}/${n}`)))
   const signedByUs = (m: Message) => own.some((n) => record.receipts.get(m.id)?.get(n)?.state === 'signed'
     || record.rollcalls.get(m.order ?? '')?.called.some((e) => e.unit === n && e.state === 'answered'))
-  return list.filter((m) => !sentByUs(m) && asksUs(m) && !signedByUs(m))
+  return list.filter((m) => !sentByUs(m) && asksUs(m) && !signedByUs(m) && !isListed(m))
 }
 
 /** The names of those who haven't signed for a message, or haven't got one that needs no signature. */
@@ -71,7 +76,7 @@ export const awaitedNames = (m: Message): string[] => (m.sign
 
 /** Messages sent by the position that somebody lacks, or hasn't signed for. Orders have a part of their own. */
 export const unsignedOf = (list: Message[], position: Position): Message[] =>
-  list.filter((m) => m.from_position === position.number && !m.order && awaitedNames(m).length > 0)
+  list.filter((m) => m.from_position === position.number && !m.order && awaitedNames(m).length > 0 && !isListed(m))
 
 /** The nodes, sites, gateways and links that don't work, as the top bar names them. */
 export async function failures(): Promise<string[]> {
@@ -90,12 +95,20 @@ export function notes(list: Handover[]): Handover[] {
   return newest.slice(0, end < 0 ? undefined : end).filter((h) => h.note && h.from && h.note !== AUTO_LEAVE_NOTE)
 }
 
+export interface Unopened { from: Num; line: string }
+
 /** The last day's messages to positions and dispatchers that no dispatcher has read, a line for each writer. */
-export async function unopened(): Promise<string[]> {
+export async function unopened(): Promise<Unopened[]> {
   if (!useSession().has('talk_anywhere')) return []
   const record = useRecord()
   const threads = await all<UnopenedThread>('/unopened-threads')
-  const texts = new Map([...record.messages.values()].map((m) => [m.seq, textOf(m)]))
-  return threads.filter((t) => t.from && now.value - t.latest < DAY_MS).map((t) =>
-    `${stamp(t.latest)} · ${record.nameOf(t.from)} → ${record.nameOf(t.to)}（${t.count}）：${texts.get(t.seq) ?? ''}`)
+  const messages = [...record.messages.values()]
+  return threads.flatMap(({ from, to, seq, latest, count }) => {
+    if (!from || now.value - latest >= DAY_MS) return []
+    const own = messages.filter((m) => m.from === from && m.to.includes(to) && m.seq <= seq)
+      .sort((a, b) => b.seq - a.seq).slice(0, count)
+    const [last, left] = [own.find((m) => !isListed(m)), count - own.filter(isListed).length]
+    const line = `${stamp(last?.at ?? latest)} · ${record.nameOf(from)} → ${record.nameOf(to)}（${left}）：`
+    return left ? { from, line: line + (last ? textOf(last) : '') } : []
+  })
 }

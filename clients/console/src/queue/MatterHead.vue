@@ -11,7 +11,7 @@ import { useQueue } from './store'
 const { matter, open, brief } = defineProps<{ matter: Matter; open?: boolean; flat?: boolean; brief?: boolean }>()
 const { t } = useI18n()
 const whole = computed(() => open || (matter.readFirst && !brief))
-const line = computed(() => matter.line ?? (open ? undefined : matter.gist))
+const line = computed(() => (open ? matter.line : matter.gist ?? matter.line))
 const next = computed((): Action | undefined => {
   if (matter.readFirst && brief) return { label: t('queue.open'), run: () => { useQueue().show(matter.id) } }
   return open && matter.next?.opens ? undefined : matter.next

@@ -12,8 +12,8 @@ export type Tone = 'life' | 'taken' | 'waiting' | 'plain'
  */
 export const ranks = [
   'desk', 'own', 'sos', 'plea', 'casualties', 'zone', 'support', 'call', 'warned', 'taken',
-  'order', 'held_warning', 'signoff', 'text', 'missed_call', 'overdue', 'unconfirmed', 'dark_site', 'report', 'deadline',
-  'standing', 'other',
+  'order', 'call_off', 'held_warning', 'signoff', 'text', 'missed_call', 'overdue', 'unconfirmed', 'dark_site',
+  'report', 'deadline', 'standing', 'said', 'other',
 ] as const
 export type Rank = (typeof ranks)[number]
 
@@ -52,8 +52,6 @@ export interface Matter {
   readFirst?: boolean
   /** In a merged row it lets an equally urgent one lead. */
   follows?: boolean
-  /** Its mark on a merged row that another leads. */
-  tag?: string
   /** Screen readers are told this once. */
   news?: string
   /** The row shows the time left until `due`, or else its age. */
@@ -85,6 +83,13 @@ export interface Source {
 export const urgency = (m: Matter): number => -2 * ranks.indexOf(m.rank) - Number(!!m.exercise)
 
 export const risksLife = (kind: QueueKind): boolean => ['sos', 'plea', 'casualties', 'zone', 'support'].includes(kind)
+
+/**
+ * Whether a dispatcher here has yet to read a part. Until an upgrade from release 0.4 is confirmed, a plea stays unread
+ * when it is taken.
+ */
+export const isNew = (p: QueuePart): boolean =>
+  !!p.unread && !(p.kind === 'plea' && p.taken_by && !p.taken_by.includes('@'))
 
 /** The rank and tone of something of the server's kinds. A newer node may name a kind that we don't know. */
 export function standing(kind: QueueKind, taken: boolean): Pick<Matter, 'rank' | 'tone'> {

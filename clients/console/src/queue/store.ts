@@ -3,14 +3,15 @@ import { computed, shallowRef } from 'vue'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { WireError, all } from '../wire/http'
-import type { Message, QueueItem, QueuePart } from '../wire/types'
+import type { Alert, Message, QueueItem, QueuePart } from '../wire/types'
 
 /** Links and deadlines change without an event. */
 const POLL_MS = 10_000
 /** A flood of events makes one reading in this time. */
 const GATHER_MS = 500
 const EVENTS = [
-  'alert', 'message', 'report', 'report_chain', 'call', 'person_status', 'roll_call', 'notice', 'arrival', 'signoff',
+  'matter', 'alert', 'message', 'report', 'report_chain', 'call', 'roll_call', 'notice', 'arrival', 'signoff',
+  'person_status',
 ]
 
 async function withAllParts(x: QueueItem): Promise<QueueItem> {
@@ -26,8 +27,8 @@ async function withAllParts(x: QueueItem): Promise<QueueItem> {
 /** The server's queue: what needs a human, and in which order. */
 export const useQueue = defineStore('queue', () => {
   const [record, session] = [useRecord(), useSession()]
-  /** `known` has the messages that the record had when the queue was asked. */
-  const answer = shallowRef<{ items: QueueItem[]; known: WeakSet<Message> }>()
+  /** `known` has the messages and alerts that the record had when the queue was asked. */
+  const answer = shallowRef<{ items: QueueItem[]; known: WeakSet<Message | Alert> }>()
   const failed = shallowRef(false)
   /** The ID of the row that the user has opened. Without one, the most urgent row is open. */
   const chosen = shallowRef<string>()
@@ -47,8 +48,8 @@ export const useQueue = defineStore('queue', () => {
   const partOf = (key: string): QueuePart | undefined => partsByKey.value.get(key)
   /** The IDs for the row of an object that a store may have before the queue does. */
   const idsOf = (key: string) => ({ id: itemOf(key)?.id ?? key, formerly: [key] })
-  /** Whether the server had a message, as it is now, when it gave its answer. */
-  const hasJudged = (m: Message): boolean => !!answer.value?.known.has(m)
+  /** Whether the server had a message or an alert, as it is now, when it gave its answer. */
+  const hasJudged = (x: Message | Alert): boolean => !!answer.value?.known.has(x)
 
   let [following, turn] = [false, Promise.resolve()]
   let soon: ReturnType<typeof setTimeout> | undefined
@@ -56,7 +57,7 @@ export const useQueue = defineStore('queue', () => {
   async function read(): Promise<void> {
     soon = undefined
     if (!session.has('talk_anywhere')) return
-    const [user, known] = [session.name, new WeakSet(record.messages.values())]
+    const [user, known] = [session.name, new WeakSet([...record.messages.values(), ...record.alerts.values()])]
     const got = await all<QueueItem>('/queue?limit=1000')
       .then((list) => Promise.all(list.map(withAllParts))).catch(() => undefined)
     if (user !== session.name) return

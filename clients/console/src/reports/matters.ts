@@ -2,12 +2,10 @@ import { computed } from 'vue'
 import { useDuty } from '../duty/store'
 import { i18n } from '../i18n'
 import { openDialog } from '../queue/dialog'
-import { dotted, kindName, standing, type Action, type Matter, type Source } from '../queue/matter'
+import { dotted, kindName, type Action, type Matter, type Source } from '../queue/matter'
 import { useQueue } from '../queue/store'
 import { minute } from '../ui/time'
-import { writerOf } from '../warnings/words'
-import { post } from '../wire/http'
-import type { ID, QueueItem, QueuePart, ReportChain } from '../wire/types'
+import type { ID, ReportChain } from '../wire/types'
 import ChainDialog from './ChainDialog.vue'
 import { asks, dueOf } from './next'
 import { useReports } from './store'
@@ -16,41 +14,22 @@ import { deadlineOf, notArrived } from './words'
 
 const { t } = i18n.global
 
-/** The text that announces casualties has their figures, after the report's title. */
-function figuresOf({ parts }: QueueItem, { words: title = '' }: QueuePart): string | undefined {
-  const text = parts.find((p) => p.object === 'message')?.words
-  return text?.includes(`${title}：`) ? text.slice(text.indexOf(`${title}：`) + title.length + 1) : text
+export function showChain(incident: ID): void {
+  useReports().chosen = incident
+  openDialog(ChainDialog)
 }
 
-/** One row for each incident: its reports that nobody has taken, or else our own report that is due or stuck. */
+/** One row for each incident whose own report is due or stuck. It joins the row of the incident's matter. */
 export function useReportMatters(): Source {
   const [queue, reports, unarrived, duty] = [useQueue(), useReports(), useUnarrived(), useDuty()]
   const items = computed(() => new Map(queue.items.flatMap((x) => x.parts.map((p) => [p.incident, x] as const))))
-  const show = (incident: ID) => { reports.chosen = incident; openDialog(ChainDialog) }
-  const open = (incident: ID, key: string, testid?: string): Action => ({ label: t(key), testid, run: () => show(incident) })
+  const open = (incident: ID, key: string, testid?: string): Action =>
+    ({ label: t(key), testid, run: () => showChain(incident) })
   const common = (incident: ID) => ({
     id: items.value.get(incident)?.id ?? incident, formerly: [incident], attrs: { 'data-testid': `task-${incident}` },
   })
   const log = (incident: ID): Action => ({ label: t('duty.log'), run: () => { duty.shown = incident } })
 
-  function incoming(item: QueueItem): Matter[] {
-    const waiting = item.parts.filter((p) => p.object === 'report')
-    const first = waiting.at(0)
-    if (!first?.incident) return []
-    const { incident, taken_by: by } = first
-    const take = () => {
-      show(incident) // what is taken is then in sight, whole
-      return Promise.all(waiting.map((p) => post(`/reports/${p.key}/receipt`, {})))
-    }
-    return [{
-      ...common(incident), ...standing(first.kind, !!by), since: first.since, exercise: first.exercise,
-      title: dotted(kindName(first), first.words),
-      line: dotted(by && t('queue.taken', { by: writerOf(by) }), figuresOf(item, first) ?? first.who),
-      next: { label: t('queue.take'), testid: 'report-take', run: take },
-      actions: [open(incident, 'queue.open', 'reports-waiting'), log(incident)],
-      history: waiting.map((p) => ({ at: p.since, text: t('queue.reported', { who: p.who ?? '' }) })),
-    }]
-  }
   const stuck = (x: Unarrived): Matter => ({
     ...common(x.incident), rank: 'report', tone: 'waiting', title: dotted(kindName({ kind: 'deadline' }), x.title),
     line: notArrived(x), since: x.signed, due: deadlineOf(x)?.at, exercise: reports.chains.get(x.incident)?.exercise,
@@ -69,9 +48,9 @@ export function useReportMatters(): Source {
     }
   }
   return {
-    kinds: ['casualties', 'report', 'deadline'],
+    kinds: ['deadline'],
     rows: () => [
-      ...queue.items.flatMap(incoming), ...unarrived.cutOff.map(stuck),
+      ...unarrived.cutOff.map(stuck),
       ...reports.active.filter((c) => asks(c, minute.value)).map(chainRow),
     ],
   }

@@ -1,6 +1,7 @@
 import { Checks, expect } from './day/checks.ts'
 import { clicks } from './typhoon/clicks.ts'
 import { identity } from './typhoon/identity.ts'
+import { matters } from './typhoon/matters.ts'
 import { Night } from './typhoon/night.ts'
 import { mapLibre, tools } from './typhoon/tools.ts'
 
@@ -12,6 +13,7 @@ await Night.run(program, async (night) => {
   await night.beginShift()
   await tools(c, night)
   await clicks(c, night)
+  await matters(c, night)
   await mapLibre(c, night)
   await identity(c, night)
   await c.check('no script fails, and no request leaves for another host', () =>

@@ -1,7 +1,7 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { nextTick } from 'vue'
-import { useAlertMatters } from '../../src/alerts/matters'
+import { useMatterRows } from '../../src/matter/matters'
 import { useAlerts } from '../../src/alerts/store'
 import { askedSites, personAndSite } from '../../src/alerts/way'
 import EmergencyButton from '../../src/floor/EmergencyButton.vue'
@@ -47,7 +47,7 @@ describe('an alert at the desk', () => {
     })
     useSession().me = { user: { name: 'li' }, unit: { number: 10001, name: '李' }, rights: ['talk_anywhere'] } as unknown as Me
     useRecord().alerts.set('a', raised)
-    hide = showQueue(useAlertMatters)
+    hide = showQueue(useMatterRows)
   })
   afterEach(() => { hide(); vi.unstubAllGlobals() })
 

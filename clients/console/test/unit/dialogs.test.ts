@@ -1,7 +1,7 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { h, nextTick } from 'vue'
-import { useAlertMatters } from '../../src/alerts/matters'
+import { useMatterRows } from '../../src/matter/matters'
 import { Held, listenKeys } from '../../src/floor/keys'
 import { useRecord } from '../../src/record/store'
 import { useSession } from '../../src/session/store'
@@ -23,7 +23,7 @@ describe('the dialog that closes an alert', () => {
   beforeEach(async () => {
     useSession().me = { user: { name: 'li' }, unit: { number: 10001 }, rights: ['talk_anywhere'] } as unknown as Me
     await setAlert('a', 'acknowledged')
-    hide = showQueue(useAlertMatters)
+    hide = showQueue(useMatterRows)
     at('alert-a-clear').click()
     await nextTick()
     expect(dialog()).not.toBeNull()

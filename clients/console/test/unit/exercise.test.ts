@@ -1,7 +1,7 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { beforeEach, expect, it } from 'vitest'
 import { nextTick } from 'vue'
-import { useAlertMatters } from '../../src/alerts/matters'
+import { useMatterRows } from '../../src/matter/matters'
 import { linesOf } from '../../src/duty/lines'
 import { useFloor } from '../../src/floor/store'
 import TalkLine from '../../src/floor/TalkLine.vue'
@@ -113,7 +113,7 @@ it.each([['防台', undefined, true], ['防台', '防台', false], ['', undefine
     useSession().site = { number: 1, exercise: site } as SiteInfo
     useSession().me!.rights = ['talk_anywhere']
     useRecord().alerts.set('a', { id: 'a', unit: 20002, raised: 1, state: 'raised', stage: 0, exercise })
-    const hide = showQueue(useAlertMatters)
+    const hide = showQueue(useMatterRows)
     expect(!!at('answer-marked')).toBe(told)
     hide()
   })

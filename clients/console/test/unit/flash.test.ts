@@ -1,6 +1,6 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { useTextMatters } from '../../src/messages/matters'
+import { useMatterRows } from '../../src/matter/matters'
 import { useOutside } from '../../src/messages/outside'
 import { useOwnMessageMatters } from '../../src/messages/own_matters'
 import ThreadView from '../../src/messages/ThreadView.vue'
@@ -45,7 +45,7 @@ const pressing = () => everyAt('matter').map((row) => row.dataset.tone !== 'plai
 
 it('repeats the sound of a flash message until its thread is opened', async () => {
   await receive(message('flash'))
-  let hide = showQueue(useTextMatters, useOwnMessageMatters)
+  let hide = showQueue(useMatterRows, useOwnMessageMatters)
   expect([pressing(), tones]).toEqual([[true], 1])
   await vi.advanceTimersByTimeAsync(5000)
   expect(tones).toBe(2)
@@ -54,7 +54,7 @@ it('repeats the sound of a flash message until its thread is opened', async () =
   await vi.advanceTimersByTimeAsync(20000)
   expect(tones).toBe(2)
   hide()
-  hide = showQueue(useTextMatters, useOwnMessageMatters)
+  hide = showQueue(useMatterRows, useOwnMessageMatters)
   expect([pressing()]).toEqual([[false]])
   hide()
 })
@@ -106,7 +106,7 @@ it.each([
 
 it('repeats the sound of a routine message that calls for help', async () => {
   await receive({ ...message('routine'), text: '救命 水到二楼了', plea: {} })
-  const hide = showQueue(useTextMatters, useOwnMessageMatters)
+  const hide = showQueue(useMatterRows, useOwnMessageMatters)
   await vi.advanceTimersByTimeAsync(5000)
   expect([pressing(), tones]).toEqual([[true], 2])
   hide()
@@ -120,17 +120,14 @@ it('shows a plea on every page until its own button is pressed, although its thr
     if (url.endsWith('/receipts')) receipts.push((JSON.parse(init.body as string) as { state: string }).state)
     return Promise.resolve(new Response('{"held":true}'))
   })
-  const hide = showQueue(useTextMatters)
+  const hide = showQueue(useMatterRows)
   await vi.advanceTimersByTimeAsync(1) // Vue ignores a click that is as old as its listener
   at('help-open').click()
   await useMessages().read(useMessages().current!)
   expect([useMessages().current, receipts]).toEqual([10002, []])
   expect([at('matter').dataset.tone, at('matter').textContent]).toEqual(['life', expect.stringContaining('孩子被水冲走了')])
   at('outside-read').click()
-  await vi.waitFor(() => expect([receipts, at('matter').dataset.tone]).toEqual([['read'], 'taken']))
-  expect(at('matter').textContent).toContain('孩子被水冲走了')
-  at('texts-close').click()
-  await vi.waitFor(() => expect(at('matter')).toBeNull())
+  await vi.waitFor(() => expect(receipts).toEqual(['read']))
   hide()
 })
 
@@ -139,13 +136,13 @@ it('lists the pleas as the queue does', async () => {
   await receive({ ...message('routine'), text: '救命 甲', exercise: '防台', plea: {} })
   await receive({ ...message('routine'), id: 'b', at: 2, text: '救命 乙', plea: {} }, 2)
   const itemOf = (key: string, exercise?: string) => {
-    const lead = { kind: 'plea', key, exercise }
+    const lead = { kind: 'plea', object: 'message', key, exercise }
     return { id: `item ${key}`, lead, counts: { plea: 1 }, parts: [lead] }
   }
   let items = [itemOf('b'), itemOf('a', '防台')]
   vi.stubGlobal('fetch', () => Promise.resolve(Response.json({ items })))
   await useQueue().load()
-  const hide = showQueue(useTextMatters)
+  const hide = showQueue(useMatterRows)
   expect(at('queue').textContent).toMatch(/救命 乙.*演练.*救命 甲/s)
   items = [itemOf('b'), itemOf('a')] // the exercise has ended, and the plea is still unread
   await useQueue().load()
@@ -157,24 +154,11 @@ it('shows a plea to another position until any dispatcher has read it, also afte
   useSession().me!.rights = ['talk_anywhere']
   const plea = { ...message('routine'), to: [10200], text: '救命', expired: true }
   await receive({ ...plea, plea: {} })
-  const hide = showQueue(useTextMatters)
+  const hide = showQueue(useMatterRows)
   expect(at('queue').textContent).toContain('救命')
   await receive({ ...plea, plea: { read_by: 'wang' } }, 2)
   await vi.advanceTimersByTimeAsync(5000)
   expect([at('matter'), tones]).toEqual([null, 1])
-  hide()
-})
-
-it('keeps the place of a row that a colleague has read, for a few seconds', async () => {
-  useSession().me!.rights = ['talk_anywhere']
-  const first = { ...message('routine'), text: '救命 甲' }
-  await receive({ ...first, plea: {} })
-  await receive({ ...message('routine'), id: 'b', at: 2, text: '救命 乙', plea: {} }, 2)
-  const hide = showQueue(useTextMatters)
-  await receive({ ...first, plea: { read_by: 'wang' } }, 3)
-  expect(at('queue').textContent).toMatch(/救命 甲.*wang 已接手.*救命 乙/s)
-  await vi.advanceTimersByTimeAsync(5000)
-  expect(at('queue').textContent).not.toContain('救命 甲')
   hide()
 })
 
@@ -191,7 +175,7 @@ it('keeps unread calls for help, however many messages follow', async () => {
 
 it('sounds once for other messages', async () => {
   await receive(message('immediate'))
-  const hide = showQueue(useTextMatters, useOwnMessageMatters)
+  const hide = showQueue(useMatterRows, useOwnMessageMatters)
   await vi.advanceTimersByTimeAsync(20000)
   expect([pressing(), tones]).toEqual([[false], 1])
   hide()
@@ -209,7 +193,7 @@ it('gives all pleas of a person one row, so that they hide nobody else’s', asy
   for (const [i, from] of [10301, 10301, 10301, 10302].entries()) {
     await receive({ ...message('routine'), id: `m${i}`, at: i, from, text: `救命${i}`, plea: {} }, i + 1)
   }
-  const hide = showQueue(useTextMatters)
+  const hide = showQueue(useMatterRows)
   expect([...document.querySelectorAll('article')].map((row) => row.textContent))
     .toEqual([expect.stringMatching(/10301.*救命0.*救命1.*救命2/s), expect.stringMatching(/10302.*救命3/s)])
   hide()
@@ -222,7 +206,7 @@ it('shows a plea without its copy to a group, and takes both with what has follo
   await receive({ ...plea, id: 'b', at: 2, seq: 2 }, 2)
   await receive({ ...plea, id: 'c', at: 3, seq: 3, text: '伤员六人' }, 3)
   vi.stubGlobal('fetch', () => Promise.resolve(new Response('{"held":true}')))
-  const hide = showQueue(useTextMatters)
+  const hide = showQueue(useMatterRows)
   expect(at('queue').textContent).toMatch(/伤员三人.*伤员六人/s)
   expect(at('outside-b')).toBeNull()
   await vi.advanceTimersByTimeAsync(1)

@@ -35,13 +35,14 @@ it('shows the running evacuation and the missing people at a hand-over', async (
 it.each(['take', 'note'])('lists open warnings, call lists and unread texts from outside (%s)', async (doing) => {
   setActivePinia(createPinia())
   const outside = { kind: 'plea', object: 'message', since: 1, words: '救命 车被冲走', outside: true }
-  const plea = { kind: 'plea', object: 'message', since: 2, who: '10102', words: '有人被困' }
+  const text = { kind: 'text', object: 'message', since: 2, who: '10102', words: '有人被困' }
   const call = { kind: 'missed_call', object: 'call', since: 3, who: '13900000001' }
   const answers: Record<string, object[]> = {
     '/api/v1/queue': [
-      { id: 'a', counts: { plea: 1 }, parts: [outside] }, { id: 'b', counts: { plea: 1, missed_call: 1 }, parts: [plea] },
+      { id: 'a', lead: outside, state: 'waiting', counts: { plea: 1 }, parts: [outside] },
+      { id: 'b', lead: call, counts: { text: 1, missed_call: 1 }, parts: [call] },
     ],
-    '/api/v1/queue/b/parts': [plea, call],
+    '/api/v1/queue/b/parts': [text, call],
   }
   const answerTo = (url: string) => ({ items: answers[url.split('?')[0]] ?? [] })
   vi.stubGlobal('fetch', (url: string) => Promise.resolve(new Response(JSON.stringify(answerTo(url)))))
@@ -53,7 +54,7 @@ it.each(['take', 'note'])('lists open warnings, call lists and unread texts from
   take({ id: 'd', kind: 'cancel', title: '解除雷电预警', tally: { listed: 1, sent: 1, delivered: 1, confirmed: 0 } })
   take({ id: 'x', kind: 'alert', title: '旧预警', cause: 'cancelled' })
   take({ id: 'c', kind: 'call_list', title: '水库泄洪' })
-  const typed = { id: 'p', at: 2, from: 10102, to: [10101], text: '有人被困', precedence: 'routine', plea: {} }
+  const typed = { id: 'p', at: 2, from: 10102, to: [10101], text: '已到村口', precedence: 'routine' }
   useRecord().messages.set('p', typed as unknown as Message)
   const hide = show(HandoverSheet, { position: { number: 10901, name: '值班席' }, doing })
   await vi.waitFor(() => expect(at('handover').textContent).not.toContain('正在核对'))
@@ -62,8 +63,8 @@ it.each(['take', 'note'])('lists open warnings, call lists and unread texts from
   expect(at('handover').textContent).not.toContain('解除雷电预警')
   expect(at('handover-warnings').children.length).toBe(1)
   expect(at('handover-call_lists').textContent).toMatch(/水库泄洪.*待叫应 4/s)
-  expect(at('handover-outside').textContent).toContain('陌生号码：救命 车被冲走')
-  expect(at('handover-pleas').textContent).toContain('10102：有人被困')
+  expect(at('handover-matters').textContent).toMatch(/陌生号码.*无人接手 · 救命 车被冲走/s)
+  expect(at('handover-outside').textContent).toContain('10102：有人被困')
   expect(at('handover-missed').textContent).toContain('13900000001')
   expect(at('handover-threads').textContent).toContain('10102：1 条未读')
   hide()
@@ -72,8 +73,10 @@ it.each(['take', 'note'])('lists open warnings, call lists and unread texts from
 
 it('lists reports that wait, and marks what belongs to an exercise', async () => {
   setActivePinia(createPinia())
-  const parts = ['a', 'b', 'a'].map((incident) => ({ kind: 'report', object: 'report', incident }))
-  const items = [{ counts: { report: 3, support: 1 }, parts: [...parts, { kind: 'support', since: 1, who: '吴网格' }] }]
+  const items = [
+    { kind: 'report', object: 'report', words: '滑坡' }, { kind: 'support', object: 'unit', who: '吴网格' },
+    { kind: 'deadline', object: 'incident', incident: 'b' },
+  ].map((lead) => ({ lead, counts: { all: 1 }, parts: [lead] }))
   vi.stubGlobal('fetch', (url: string) => Promise.resolve(Response.json({ items: url.includes('/queue') ? items : [] })))
   useSession().site = { exercise: '防台' } as SiteInfo
   useSession().me = { user: { name: 'li' }, unit: { number: 10101 }, rights: ['talk_anywhere'] } as unknown as Me
@@ -84,8 +87,8 @@ it('lists reports that wait, and marks what belongs to an exercise', async () =>
   const hide = show(HandoverSheet, { position: { number: 10901, name: '值班席' }, doing: 'take' })
   await vi.waitFor(() => expect(at('handover').textContent).not.toContain('正在核对'))
   const rows = [...at('handover-reports').children].map((row) => row.textContent.replace(/\s/g, ''))
-  expect(rows).toEqual(['滑坡·2份待接手', '【演练】地震·1份待接手'])
-  expect(at('handover-needs').textContent).toContain('吴网格')
+  expect(rows).toEqual(['【演练】地震'])
+  expect(at('handover-matters').textContent).toMatch(/报告 · 滑坡.*需要支援 · 吴网格/s)
   expect(at('handover-exercise').textContent).toContain('演练“防台”尚未结束')
   hide()
   vi.unstubAllGlobals()

@@ -3,7 +3,6 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { nextTick, reactive } from 'vue'
 import { useCalls } from '../../src/calls/store'
 import { useDeliveries } from '../../src/delivery/store'
-import { useLiftedMatters } from '../../src/groups/lifted'
 import { useOrderMatters } from '../../src/groups/matters'
 import MissingNames from '../../src/groups/MissingNames.vue'
 import OrderCalls from '../../src/groups/OrderCalls.vue'
@@ -15,7 +14,7 @@ import { useRecord } from '../../src/record/store'
 import { useSession } from '../../src/session/store'
 import { question } from '../../src/ui/ask'
 import { UNDO_MS } from '../../src/ui/undo'
-import type { Me, Message, RollCall, RollEntry, SiteInfo, Summary } from '../../src/wire/types'
+import type { Me, RollCall, RollEntry, SiteInfo, Summary } from '../../src/wire/types'
 import { at, everyAt, show, showQueue } from './page'
 
 const order = (id: string, start: number, called: RollEntry[], end = 0): RollCall =>
@@ -86,20 +85,6 @@ describe('orders to evacuate', () => {
     useRecord().rollcalls.set('a', { ...r, end: 1, called_off: 2 })
     await nextTick()
     expect(at('order-a')).toBeNull()
-    hide()
-  })
-  it('keeps a row until every site has the call-off', async () => {
-    useSession().site = { number: 1 } as SiteInfo
-    useRecord().messages.set('m', { id: 'm', from: 10001, to: [10001], at: 1, calls_off: 'a' } as Message)
-    const hide = showQueue(useLiftedMatters)
-    const rowWith = async (more: Partial<Summary>) => {
-      useDeliveries().summaries.set('m', { id: 'm', state: 'sent', done: false, people: {}, sites: {}, unreached: [], ...more })
-      await nextTick()
-      return at('order-lifted')?.textContent
-    }
-    expect(await rowWith({ unreached: [{ site: 2, name: '山顶乡', reason: 'link_down', advice: 'call_site' }] })).toContain('送不到山顶乡')
-    expect(await rowWith({ awaited: [{ site: 2, name: '山顶乡' }] })).toContain('山顶乡还没有收到')
-    expect(await rowWith({ awaited: [{ site: 2, name: '山顶乡', arrived: true }] })).toBeUndefined()
     hide()
   })
   it('says when somebody who knows only the signal has hung up', async () => {

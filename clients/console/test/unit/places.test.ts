@@ -2,7 +2,7 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { nextTick } from 'vue'
-import { useAlertMatters } from '../../src/alerts/matters'
+import { useMatterRows } from '../../src/matter/matters'
 import { useCallMatters } from '../../src/calls/call_matters'
 import CallList from '../../src/calls/CallList.vue'
 import { useCalls } from '../../src/calls/store'
@@ -85,7 +85,7 @@ describe('the cards of calls', () => {
 it('keeps an alert in place when it is taken', async () => {
   const alert = (id: string, raised: number, state = 'raised') => useRecord().alerts.set(id, { id, unit: 10002, state, raised, stage: 0 } as Alert)
   alert('a', 2); alert('b', 1)
-  hide = showQueue(useAlertMatters)
+  hide = showQueue(useMatterRows)
   at('queue').dispatchEvent(new Event('pointerenter'))
   alert('a', 2, 'acknowledged')
   await nextTick()

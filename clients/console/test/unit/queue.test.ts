@@ -1,13 +1,11 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { nextTick } from 'vue'
-import { useAlertMatters } from '../../src/alerts/matters'
 import { useHeldMatters } from '../../src/arrivals/matters'
 import { useArrivals } from '../../src/arrivals/store'
 import { useCallMatters } from '../../src/calls/call_matters'
-import { useMissedMatters } from '../../src/calls/missed'
 import { useCalls } from '../../src/calls/store'
-import { useTextMatters } from '../../src/messages/matters'
+import { useMatterRows } from '../../src/matter/matters'
 import { useOutside } from '../../src/messages/outside'
 import { usePeople } from '../../src/people/store'
 import { TOUCHED_MS } from '../../src/queue/attention'
@@ -61,7 +59,7 @@ const write = (id: string, from: number, more: object) =>
 const sos = (key: string) => ({ kind: 'sos', object: 'alert', key }) as const
 const rows = () => [...document.querySelectorAll<HTMLElement>('[data-testid=matter]')]
 const summary = () => rows().map((r) => `${r.dataset.matter} ${r.dataset.tone}${r.getAttribute('aria-current') === 'true' ? ' open' : ''}`)
-const showAll = () => { hide = showQueue(useAlertMatters, useReportMatters, useTextMatters, useMissedMatters) }
+const showAll = () => { hide = showQueue(useMatterRows, useReportMatters) }
 
 it('reads all pages and parts, and keeps them when the server is gone', async () => {
   const answers: Record<string, object> = {
@@ -87,7 +85,7 @@ it('decides which texts wait, but a new plea is shown by its event', async () =>
   write('unlisted', 1, { unclear: {} })
   write('text', 2, { unclear: {} })
   showAll()
-  await readQueue([{ kind: 'text', key: 'text' }])
+  await readQueue([{ kind: 'text', object: 'message', key: 'text', unread: true }])
   write('new plea', 5, { plea: {} })
   await nextTick()
   expect(useOutside().unread.map((m) => m.id)).toEqual(['text', 'new plea'])
@@ -95,11 +93,11 @@ it('decides which texts wait, but a new plea is shown by its event', async () =>
 })
 
 it('shows a flood and the missed calls as one row, whose texts are taken one by one', async () => {
-  const texts = Array.from({ length: 300 }, (_, i) => ({ kind: 'text' as const, key: `t${i}` }))
+  const texts = Array.from({ length: 300 }, (_, i) => ({ kind: 'text', object: 'message', key: `t${i}`, since: i, unread: true }) as const)
   texts.forEach(({ key }, i) => write(key, 10200 + i, { unclear: {} }))
   showAll()
-  await readQueue([...texts, { kind: 'missed_call', key: 'c', who: '13900001111' }])
-  expect(rows().map((r) => r.textContent)).toEqual([expect.stringMatching(/未读消息 300 条.*未接来电.*13900001111.*t0.*回拨/s)])
+  await readQueue([...texts, { kind: 'missed_call', object: 'call', key: 'c', since: 300, who: '13900001111' }])
+  expect(rows().map((r) => r.textContent)).toEqual([expect.stringMatching(/未读消息 300 条.*未接来电.*t0.*13900001111.*回拨/s)])
   at('outside-read').click()
   await vi.waitFor(() => expect(posted).toEqual(['/messages/t0/receipts']))
 })
@@ -147,7 +145,7 @@ it('keeps the row in hand open, but brings a new SOS and a ringing call into vie
     revealed.push(this.getAttribute('data-matter'))
   })
   raise('a', { state: 'acknowledged' })
-  hide = showQueue(useAlertMatters, useCallMatters)
+  hide = showQueue(useMatterRows, useCallMatters)
   await nextTick()
   const row = at('matter')
   for (const type of ['pointerenter', 'pointermove']) row.dispatchEvent(new Event(type))
@@ -176,14 +174,14 @@ it('keeps an SOS in view when a lesser emergency comes', async () => {
 
 it('says that it can’t be read, and shows the missed calls, reports and held warnings that it knows of', async () => {
   useLink().up = true
-  hide = showQueue(useRequestMatters, useMissedMatters, useReportMatters, useHeldMatters)
+  hide = showQueue(useRequestMatters, useMatterRows, useReportMatters, useHeldMatters)
   await nextTick()
   useRecord().calls.set('c', { id: 'c', from_name: '13900001111', outside: true, start: 1, end: 2, result: 'missed' })
   useReports().chains.set('i', { incident: 'i', title: '滑坡', waiting: 1, due: 1 } as ReportChain)
   useArrivals().known.set('w', { id: 'w', state: 'held', title: '暴雨', at: 1 } as WarningArrival)
   useQueue().failed = useArrivals().failed = true
   await nextTick()
-  expect(rows().map((r) => r.dataset.matter)).toEqual(['i', 'w', 'missed calls', 'queue unread'])
+  expect(rows().map((r) => r.dataset.matter)).toEqual(['i', 'w', 'texts--', 'queue unread'])
   expect([at('held-open'), at('missed-back')]).not.toContain(null)
 })
 
@@ -194,13 +192,13 @@ it('shows a landslide in one row, and takes its report, its text and its carrier
   useReports().chains.set(incident, { incident, title: '滑坡', waiting: 1, due: 1 } as ReportChain)
   showAll()
   await readQueue([
+    { kind: 'casualties', object: 'report', key: 'r', incident, words: '滑坡', matter: 'item0' },
     { kind: 'plea', object: 'message', key: 'm', incident, words: '【报灾】滑坡：失联 2 人' },
-    { kind: 'casualties', object: 'report', key: 'r', incident, words: '滑坡' },
     { kind: 'casualties', object: 'alert', key: 'carrier' },
   ])
-  expect(rows().map((r) => r.textContent)).toEqual([expect.stringMatching(/^伤亡报告 · 滑坡\s*失联 2 人\s*接手/)])
+  expect(rows().map((r) => r.textContent)).toEqual([expect.stringMatching(/^伤亡报告 · 滑坡.*接手.*失联 2 人/s)])
   at('report-take').click()
-  await vi.waitFor(() => expect(posted.sort()).toEqual(['/alerts/carrier/ack', '/messages/m/receipts', '/reports/r/receipt']))
+  await vi.waitFor(() => expect(posted.sort()).toEqual(['/alerts/carrier/ack', '/matters/item0/take']))
 })
 
 it.each([[1e6, true], [1e5, false]])('says first whether a cut-off site missed a taking at %d: %j', async (takenAt, missed) => {

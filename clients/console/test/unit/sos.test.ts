@@ -2,6 +2,8 @@ import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { sendAlert } from '../../src/alerts/send'
 import { useAlerts } from '../../src/alerts/store'
+import { end } from '../../src/matter/deeds'
+import { useOpenMatters } from '../../src/matter/open'
 import { useAccount } from '../../src/phone/account'
 import EmergencyState from '../../src/phone/EmergencyState.vue'
 import EnrolView from '../../src/phone/EnrolView.vue'
@@ -98,7 +100,8 @@ it('names the last press that the desk has seen when it ends an alert', async ()
     return Promise.resolve(refusal('conflict', 'alert_pressed_again', 409))
   })
   const a = { id: 'a', unit: 10002, state: 'raised', raised: 1, stage: 1 } as Alert
-  useAlerts().clear(a, '误报')
+  useRecord().alerts.set('a', a)
+  end(useOpenMatters().having('a')!, '求救', '误报')
   useRecord().alerts.set('a', { ...a, presses: 2 })
   await sendHeld()
   expect(bodies).toEqual([{ result: '误报', press: 'a', presses: 1 }])

@@ -1,7 +1,7 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { createApp, effectScope, ref } from 'vue'
-import { useAlertMatters } from '../../src/alerts/matters'
+import { useMatterRows } from '../../src/matter/matters'
 import StationTable from '../../src/gateways/StationTable.vue'
 import { i18n } from '../../src/i18n'
 import { inOrder } from '../../src/phone/chat/entries'
@@ -50,7 +50,7 @@ it.each([[[way], false], [[], true]])('offers speech with a caller only on fast 
   useRecord().groups.set(10100, { number: 10100 } as Group)
   useSession().site = { number: 1 } as SiteInfo
   useRecord().alerts.set('a', { id: 'a', unit: 20001, group: 10100, state: 'raised', raised: 1 } as Alert)
-  const { rows } = scope.run(useAlertMatters)!
+  const { rows } = scope.run(useMatterRows)!
   await vi.advanceTimersByTimeAsync(1000)
   expect(rows()[0].actions![0].testid).toBe(offered ? 'alert-a-talk' : 'alert-a-write')
 })

@@ -11,14 +11,17 @@ export async function status(c: Checks, s: Scene): Promise<void> {
   const onMap = (page: Page, word: string) => page.locator(`[data-testid^=mark-u][title*="（自报） ${word}"]`).waitFor()
   const task = desk.getByTestId(`need-${s.unit}`)
   const row = screen.locator('[data-tone=life]').filter({ hasText: '需要支援 · 巡查员1' })
-  await c.check('a need for support is on the maps, and on desk and large screen until it is handled', async () => {
+  await c.check('a need for support is on the maps, and on desk and large screen until it is ended', async () => {
     await phone.id('status-needs_support').tap()
     await desk.getByText('请求支援').first().waitFor()
     await Promise.all([task.waitFor(), row.waitFor(), onMap(desk, '需要支援'), onMap(screen, '需要支援')])
     await s.shotOf(desk, 'desk-support')
     await s.shotOf(screen, 'screen-support')
     await task.getByTestId('need-handled').click()
-    for (const shown of [task, row]) await shown.waitFor({ state: 'detached' })
+    await row.waitFor({ state: 'detached' })
+    await task.getByTestId('matter-end').click()
+    await desk.getByTestId('alert-result-1').click()
+    await task.waitFor({ state: 'detached' })
   })
   await c.check('another status is on the map, counted on the large screen, and in the duty log', async () => {
     await phone.id('status-on_scene').tap()

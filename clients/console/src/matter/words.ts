@@ -1,0 +1,73 @@
+import { takenWords, userWithSite } from '../alerts/history'
+import { titleOfAlert } from '../alerts/row'
+import { ofZone } from '../alerts/zone'
+import { i18n } from '../i18n'
+import { foldCopies } from '../messages/copies'
+import { useOutside } from '../messages/outside'
+import { textOf } from '../messages/text'
+import { dotted, kindName, some } from '../queue/matter'
+import type { Alert, MatterResult, QueuePart } from '../wire/types'
+import { messageOf } from './deeds'
+import type { OpenMatter } from './open'
+
+const { t } = i18n.global
+
+export function senderOf(p: QueuePart): string {
+  const m = messageOf(p)
+  return m ? useOutside().senderOf(m) : p.who || p.number || t('queue.stranger')
+}
+
+export function wordsOf(p: QueuePart): string {
+  if (p.object === 'call') return kindName(p)
+  return textOf({ text: p.words ?? messageOf(p)?.text ?? '' }) || messageOf(p)?.attachments?.[0]?.name || ''
+}
+
+/** A matter's texts and missed calls, the earliest first. A plea's copy to a group is left out. */
+export function saidIn({ parts }: OpenMatter): QueuePart[] {
+  const said = parts.filter((p) => p.object === 'call' || (p.object === 'message' && p.kind !== 'call_off'))
+  const originals = foldCopies(said.flatMap((p) => messageOf(p) ?? []))
+  return said.filter((p) => !messageOf(p) || originals.has(messageOf(p)!)).sort((a, b) => a.since - b.since)
+}
+
+/** The alert that a row tells of: a person's own, or else one from another site. */
+export function alertOf({ alerts, parts }: OpenMatter): Alert | undefined {
+  const listed = alerts.filter((a) => parts.some((p) => p.key === a.id))
+  return listed.find((a) => !a.carries) ?? listed.at(0)
+}
+
+export const reportOf = (x: OpenMatter): QueuePart | undefined => x.parts.find((p) => p.object === 'report')
+export const needOf = (x: OpenMatter): QueuePart | undefined => x.parts.find((p) => p.kind === 'support' && !p.over)
+
+export function titleOf(x: OpenMatter): string {
+  const [alert, report] = [alertOf(x), reportOf(x)]
+  if (report || x.lead.kind === 'call_off') return dotted(kindName(x.lead), (report ?? x.lead).words)
+  if (alert && (!alert.carries || x.parts.every((p) => p.object === 'alert'))) return titleOfAlert(alert)
+  // A phone sends a plea with the status "needs support".
+  const named = needOf(x) ?? x.parts.find((p) => p.kind === x.lead.kind && !p.carrier) ?? x.lead
+  return dotted(kindName(named), senderOf(named))
+}
+
+/** What a matter is about, apart from its listed texts. */
+export function causeOf(x: OpenMatter): string {
+  const [alert, report, said] = [alertOf(x), reportOf(x), saidIn(x)]
+  if (x.lead.kind === 'call_off') return t('matter.lacking', { sites: x.lead.who ?? '' })
+  if (report) return said.length ? '' : report.who ?? ''
+  const text = alert ? alert.text : x.parts.find((p) => p.object === 'alert')?.words
+  const lines = (text?.split('\n') ?? []).filter((line) => !said.some((p) => p.words === line))
+  return (alert && ofZone(alert) ? lines.reverse() : lines).join('\n')
+}
+
+/** All its words on one line, the latest first. */
+export function gistOf(x: OpenMatter): string {
+  const heading = `${reportOf(x)?.words}：` // the text that announces casualties has their figures after this
+  const said = saidIn(x).reverse().map((p) => wordsOf(p).split(heading).at(-1))
+  return dotted(...new Set([...said, causeOf(x)]))
+}
+
+export const resultWords = ({ by, text }: MatterResult): string =>
+  some(t('matter.ended_by', { by: userWithSite(by) }), text).join('：')
+
+/** Who answers for it, or what has come of it. */
+export function handlingOf(x: OpenMatter): string {
+  return x.settled ? dotted(...x.results!.map(resultWords)) : x.taker ? takenWords(x.taker) : ''
+}
