@@ -112,7 +112,7 @@ const inForce = computed(() => {
         <UnreadBar v-if="line.fillsScreen || emergency.progress || view.chat === chats.duty" />
         <LinePanel v-if="line.small && !asked.list.length && !reopened" bar />
       </div>
-      <EmergencyState />
+      <EmergencyState :roomy="isRadio" />
       <ChatView v-if="view.shown === 'chat'" :key="view.chat" :chat="view.chat!" class="view" />
       <component :is="views[view.shown]" v-else class="view" />
       <LinePanel v-if="line.fillsScreen && !asked.list.length && !reopened" />

@@ -7,6 +7,7 @@ import { useAccount } from './account'
 import { useCompose } from './compose'
 import { useEmergency } from './emergency'
 import { useFeed } from './feed'
+import { takerOf, useMatters } from './matter'
 import { dutyRoom } from './origin'
 import { useOutbox } from './outbox/store'
 import { usePlace } from './place'
@@ -19,6 +20,15 @@ const unsent = computed(() => [...outbox.waiting].sort((a, b) => b.at - a.at)
 const atSite = computed(() => {
   const own = feed.statuses.get(account.unit)
   return own && isCurrent(own, now.value, feed.exercise) ? own.activity : undefined
+})
+const matters = useMatters()
+/** Taking a need for support sends nobody yet, so it is dealt with only when its matter has ended. */
+const support = computed(() => {
+  const own = feed.statuses.get(account.unit)
+  if (unsent.value || atSite.value !== 'needs_support' || !own?.handled_by) return ''
+  const m = matters.support
+  if (!m?.ended || m.ended < own.at) return words.value.status.taken(takerOf(m))
+  return words.value.status.handled(m.results?.map((r) => r.text).filter(Boolean).join(' / ') ?? '')
 })
 async function choose(activity: Activity) {
   if (activity === unsent.value) return
@@ -36,7 +46,7 @@ async function choose(activity: Activity) {
       :class="[a, { unsent: a === unsent }]" :data-testid="`status-${a}`" @click="choose(a)"
     >
       {{ words.status[a] }}<small v-if="a === unsent">{{ words.box.title }}</small>
-      <small v-else-if="a === atSite && feed.statuses.get(account.unit)?.handled_by">{{ words.alarm.handled }}</small>
     </button>
   </div>
+  <p v-if="support" class="support" role="status" data-testid="support-state">{{ support }}</p>
 </template>

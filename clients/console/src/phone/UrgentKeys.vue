@@ -34,7 +34,7 @@ watchEffect(() => {
 <template>
   <div class="urgent-keys" data-testid="urgent-keys">
     <LinePanel bar />
-    <EmergencyState :below-alert="asked.list[0]?.kind === 'alert'" />
+    <EmergencyState covered :below-alert="asked.list[0]?.kind === 'alert'" />
     <NoteKey v-if="recordsFor" :chat="recordsFor" class="key slim">
       <small>{{ words.urgent.to(chats.nameOf(recordsFor)) }}</small>
     </NoteKey>

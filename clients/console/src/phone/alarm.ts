@@ -1,7 +1,7 @@
 /** Long enough to rule out an accidental press in a pocket, short enough for an emergency. */
 export const HOLD_MS = 1000
-/** How long a mistake can be undone with one touch. */
-export const UNDO_MS = 5000
+/** A press so soon after the last is the same call for help. */
+export const SAME_MS = 5000
 
 /**
  * The timing of the emergency key, which fires after being held. The alert is sent at once, since the phone may
@@ -22,19 +22,11 @@ export class Alarm {
   fires(now: number): boolean {
     if (this.done || this.part(now) < 1) return false
     this.done = true
-    if (this.left(now) > 0) return false // the same emergency, pressed again
+    if (this.raised !== undefined && now - this.raised < SAME_MS) return false
     this.raised = now
     return true
   }
-  /** Ends the time to undo, so that the next press counts however soon it comes. */
+  /** Lets the next press count, however soon it comes. */
   settle(): void { this.raised = undefined }
   up(): void { this.began = undefined }
-  /** The milliseconds left to undo the alert. */
-  left(now: number): number { return this.raised === undefined ? 0 : Math.max(0, this.raised + UNDO_MS - now) }
-  /** Undoes the alert. Returns false if it is too late. */
-  undo(now: number): boolean {
-    const inTime = this.left(now) > 0
-    if (inTime) this.raised = undefined
-    return inTime
-  }
 }

@@ -43,22 +43,25 @@ export const useCompose = defineStore('compose', () => {
 
   /**
    * Puts a message into the outbox, and returns whether the phone could store it. `fit`: shrink its pictures
-   * for the link. `later`: send it last.
+   * for the link. `later`: send it last. `sos`: it was spoken during a call for help.
    */
-  async function enqueue(to: Num[], body: string, files: Kept[], { fit = false, later = false } = {}) {
+  async function enqueue(to: Num[], body: string, files: Kept[], { fit = false, later = false, sos = false } = {}) {
     try {
       await outbox.write({
         kind: 'message', to, text: body, precedence: 'routine', files: files.length, fit, ...(later ? { later } : {}),
+        ...(sos ? { sos } : {}),
       }, files.length ? files : undefined)
       full.value = false
       return true
     } catch { full.value = true; return false }
   }
-  async function sendDraftAs(body: string): Promise<void> {
-    const [of, draft] = [chat.value, drafts[chat.value]]
-    const stored = !!body && await enqueue(recipients(of), body, [])
+  async function sendDraftAs(body: string, of = chat.value, partner = of): Promise<void> {
+    const draft = drafts[of]
+    const stored = !!body && await enqueue(recipients(partner), body, [])
     if (stored && drafts[of] === draft) note('', of) // the user may have typed on meanwhile
   }
+  /** Sends the draft of a conversation that needn't be open. */
+  const sendDraft = (of: Num, partner: Num) => sendDraftAs(drafts[of]?.trim() ?? '', of, partner)
   const send = () => sendDraftAs(text.value.trim())
   /** Sends the draft as an ordinary message, headed by `kind` and followed by the user's coordinates. */
   const report = (kind: string, place?: Place) => sendDraftAs(withPlace(`【${kind}】${text.value.trim()}`, place))
@@ -97,6 +100,6 @@ export const useCompose = defineStore('compose', () => {
   }
   return {
     chat, drafts, text, original, full, recording, canRecord,
-    note, enqueue, send, report, askForSupport, photos, photo, speak, spoke,
+    note, enqueue, send, sendDraft, report, askForSupport, photos, photo, speak, spoke,
   }
 })

@@ -7,28 +7,30 @@ import type { Alert, ID } from '../wire/types'
 import { useAccount } from './account'
 import { Alarm } from './alarm'
 import { useFeed } from './feed'
+import { useMatters } from './matter'
+import { isPartOfSos } from './outbox/item'
 import { useOutbox } from './outbox/store'
 import { usePlace } from './place'
-import { isUndoing, progressOf } from './progress'
+import { isUndoing, mistakeOf, progressOf } from './progress'
 import { useRadio } from './radio'
+import { safetyOf } from './safe'
 
 const TALKS_KEY = 'guantong.emergency_talks'
 const UNDONE_SHOWN_MS = 4000
 /** If nobody has taken an alert after this time, its sender is told to telephone as well. */
 const OVERDUE_MS = 60e3
 
-/** The phone's emergency key. Its alert is stored and sent at once, and can be undone for a few seconds. */
+/** The phone's emergency key. Its alert is stored and sent at once, and can be undone for a minute. */
 export const useEmergency = defineStore('emergency', () => {
   const floor = useFloor()
   const outbox = useOutbox()
   const radio = useRadio()
   const place = usePlace()
-  const [feed, account] = [useFeed(), useAccount()]
-  /** Times the holding of the key, and the seconds in which the alert can be undone. */
+  const [feed, account, matters] = [useFeed(), useAccount(), useMatters()]
   const alarm = new Alarm()
   /** Progress of holding the key, 0 to 1. */
   const part = ref(0)
-  /** The ID of the alert that undo would withdraw. */
+  /** The ID of the latest press on this page. */
   const raised = ref<ID>()
   const undoneAt = ref(0)
   /** True for a moment after an undo, so that the page can say so. */
@@ -44,10 +46,19 @@ export const useEmergency = defineStore('emergency', () => {
   const overdue = computed(() => !!progress.value?.at && progress.value.state !== 'confirmed' && now.value - progress.value.at > OVERDUE_MS)
   /** The alert that a dispatcher has cleared, until the user has seen that. */
   const cleared = ref<Alert>()
+  const shownAlert = computed(() => openAlert.value ?? (progress.value ? undefined : cleared.value))
+  /** It may outlast its alert, if the caller has written more meanwhile. */
+  const matter = computed(() => matters.withPart(shownAlert.value?.id))
+  /** When the call for help began. */
+  const began = computed(() => shownAlert.value?.first ?? shownAlert.value?.raised ?? Infinity)
+  const safety = computed(() => safetyOf(outbox.items, shownAlert.value, matter.value,
+    [...feed.messages.values()].filter((m) => m.from === account.unit)))
+  // Without a link the group didn't learn that the emergency call is over.
+  watch(safety, (state) => { if (state && state !== 'unsent') void end() })
   watch(openAlert, (current, before) => {
     const takenByDispatcher = current?.state === 'acknowledged'
-    const nothingToUndo = !current && !progress.value
-    if (takenByDispatcher || nothingToUndo) closeUndoWindow()
+    const isOver = !current && !progress.value
+    if (takenByDispatcher || isOver) alarm.settle()
 
     // When the user's last open alert is cleared, tell the user and end the emergency call.
     const previous = before && feed.alerts.get(before.id)
@@ -91,16 +102,12 @@ export const useEmergency = defineStore('emergency', () => {
     useVoice().tones.sound('revoked')
     const fix = place.fresh
     const refused = outbox.stuck.filter((i) => i.task.kind === 'alert' || i.task.kind === 'recall')
-    const isFirstAlert = !progress.value || progress.value.state === 'unreachable'
     cleared.value = undefined
-    const id = await outbox.write({
+    raised.value = await outbox.write({
       kind: 'alert', ...(radio.group ? { group: radio.group } : {}), ...(fix ? { lat: fix.lat, lon: fix.lon } : {}),
     })
-    if (isFirstAlert) raised.value = id
-    else closeUndoWindow() // a further alert is merged into the first, and can't be undone alone
     for (const i of refused) await outbox.forget(i.id) // the new alert replaces them
   }
-  function closeUndoWindow(): void { alarm.settle(); raised.value = undefined }
   function up(): void {
     cancelAnimationFrame(animationFrame)
     alarm.up()
@@ -109,20 +116,36 @@ export const useEmergency = defineStore('emergency', () => {
     talking = false
   }
 
-  /** The seconds left to undo the alert. Reading `local` recomputes this at each clock tick. */
-  const left = computed(() => { void local.value; return raised.value ? Math.ceil(alarm.left(performance.now()) / 1000) : 0 })
+  // A second tap on "I am safe" mustn't land on the key that undoes the alert.
+  const mistake = computed(() => (safety.value ? undefined : mistakeOf(outbox.items, openAlert.value)))
+  /** The seconds left to undo the alert. There is no limit while it hasn't left the phone. */
+  const left = computed(() =>
+    (mistake.value ? Math.max(0, Math.ceil(((mistake.value.until ?? Infinity) - now.value) / 1000)) : 0))
   async function undo(): Promise<void> {
-    const id = raised.value
-    if (!id || !alarm.undo(performance.now())) return
-    raised.value = undefined
+    if (!mistake.value || !left.value) return
+    const { id, until } = mistake.value
+    alarm.settle()
     undoneAt.value = Date.now()
-    const neverSent = await outbox.recall(id)
-    if (!neverSent) await outbox.write({ kind: 'recall', alert: id })
+    const unsent = outbox.items.filter((i) => isPartOfSos(i) && i.state !== 'held')
+    const neverSent = !until && await outbox.recall(id)
+    for (const i of unsent) await outbox.forget(i.id)
+    // An attempt that seemed to fail may have arrived.
+    if (!neverSent) await outbox.write({ kind: 'recall', alert: id, ...(until ? {} : { unsure: true }) })
+    await end()
+  }
+  /** Tells the duty room that the user is safe. A dispatcher then ends the matter. */
+  async function saySafe(): Promise<void> {
+    if (safety.value) return
+    alarm.settle()
+    await outbox.write({ kind: 'safe', matter: matter.value?.id })
     await end()
   }
   /** Ends our emergency call in the group; the alert stays until a dispatcher has dealt with it. */
   async function end(): Promise<void> {
     for (const talk of [...floor.emergencyTalks]) await floor.endEmergency(talk).catch(() => floor.emergencyTalks.delete(talk))
   }
-  return { part, raised, undone, undoing, left, progress, openAlert, mayBeReal, overdue, cleared, down, up, undo, end }
+  return {
+    part, raised, undone, undoing, left, progress, openAlert, mayBeReal, overdue, cleared, matter, began, safety,
+    down, up, undo, saySafe, end,
+  }
 })

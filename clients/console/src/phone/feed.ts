@@ -11,8 +11,8 @@ import { dropAllClears, refresh } from '../warnings/own'
 import { WireError, all, get, query } from '../wire/http'
 import { nodes } from '../wire/nodes'
 import type {
-  Alert, Attendee, Burst, CallRecord, Conference, ConferenceInfo, Event, Fix, Group, ID, List, Message, Num, OwnNotice,
-  PersonStatus, Receipt, RollCall, Site, SiteInfo, SiteName, Status, Unit,
+  Alert, Attendee, Burst, CallRecord, Conference, ConferenceInfo, Event, Fix, Group, ID, List, Message, NamedMatter, Num,
+  OwnNotice, PersonStatus, Receipt, RollCall, Site, SiteInfo, SiteName, Status, Unit,
 } from '../wire/types'
 import { followUnits } from './names'
 import { notAsked, type OpenList } from './open'
@@ -21,9 +21,11 @@ import { note as storage } from './outbox/shelf'
 import { words } from './words'
 
 /** How many of the newest objects of each kind the phone stores. */
-const KEEP = { message: 200, burst: 100, roll_call: 50, alert: 50, former_group: 50, call: 30, attendee: 30, came: 200 }
+const KEEP = {
+  message: 200, burst: 100, roll_call: 50, alert: 50, former_group: 50, call: 30, attendee: 30, came: 200, own_matter: 5,
+}
 /** Events that others follow, but that aren't kept here. */
-const PASSED_ON = ['report', 'member', 'annotation', 'layer', 'base_map']
+const PASSED_ON = ['report', 'member', 'annotation', 'layer', 'base_map', 'matter']
 const INITIAL_LIMIT = 60
 const SAVE_MS = 3000
 const RETRY_MS = 10000
@@ -53,6 +55,8 @@ export const useFeed = defineStore('feed', () => {
   const attendance = shallowReactive(new Map<ID, Attendee>())
   const calls = shallowReactive(new Map<ID, CallRecord>())
   const statuses = shallowReactive(new Map<Num, PersonStatus>())
+  /** The matters of this user's calls for help, which matter.ts reads. */
+  const matters = shallowReactive(new Map<ID, NamedMatter>())
   const ownSite = shallowRef({ name: '', teamHidden: false })
   const notices = shallowReactive(new Map<ID, OwnNotice>())
   /** What the server has said is open. inbox.ts decides when to ask. */
@@ -90,7 +94,7 @@ export const useFeed = defineStore('feed', () => {
   const tables = {
     group: groups, unit: units, fix: fixes, message: messages, alert: alerts, roll_call: orders, burst: bursts, conference: conferences, receipt: receipts,
     own_notice: notices, site_name: siteNames, joined_at: joinedAt, former_group: formerGroups,
-    attendee: attendance, call: calls, person_status: statuses, came,
+    attendee: attendance, call: calls, person_status: statuses, came, own_matter: matters,
   } as Record<string, Map<string | number, unknown>>
   const keyedByNumber = ['group', 'unit', 'fix', 'person_status']
   const watchers: ((ev: Event) => void)[] = []
@@ -315,6 +319,7 @@ export const useFeed = defineStore('feed', () => {
   /** Open orders and alerts, and urgent or personal messages that wait, stay however much follows them. */
   function mustStay(kind: string, id: ID): boolean {
     if (kind === 'alert') return alerts.get(id)?.state !== 'cleared'
+    if (kind === 'own_matter') return matters.get(id)?.state !== 'ended'
     if (kind === 'roll_call') {
       const r = orders.get(id)
       // An ended order may still be unconfirmed.
@@ -402,7 +407,7 @@ export const useFeed = defineStore('feed', () => {
   return {
     groups, units, fixes, messages, alerts, orders, notices, bursts, receipts, heard, since, joinedAt, loaded, exercise, list,
     conferences, conferenceGroups, attendance, calls, statuses, formerGroups, came, siteNames, site: ownSite,
-    inbox, loadInbox, loadCallers, loadFixes, loadConference,
+    matters, saveSoon, inbox, loadInbox, loadCallers, loadFixes, loadConference,
     recording, incarnation, dropped, watch, open, save, after, hear, nameOf, senderOf, exerciseOver, wipe, loadGroups, loadSaid,
   }
 })

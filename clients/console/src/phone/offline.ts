@@ -74,7 +74,7 @@ export const useOfflineTalk = defineStore('offline-talk', () => {
     const [file, arrived] = await Promise.all([t.stop(), !t.cut && t.arrived()])
     if (!file || arrived || account.disabled || account.phone?.id !== phone) return
     const stored = await compose.enqueue(t.to, words.value.write[t.beganLive ? 'cut_text' : 'voice_text'], [file])
-    if (needsCopy(t)) await compose.enqueue([], words.value.write.sos_text, [file])
+    if (needsCopy(t)) await compose.enqueue([], words.value.write.sos_text, [file], { sos: true })
     if (!t.beganLive) return
     if (stored) missedBy.value = t.chat
     navigator.vibrate?.([90, 60, 90])

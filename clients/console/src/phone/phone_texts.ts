@@ -61,11 +61,16 @@ export const zh = {
   restored: '服务器故障后已恢复，部分消息和撤离令丢失。收到过的撤离令仍然有效；没有答复的消息和照片请重发。点此关闭',
   alarm: {
     name: '紧急', hold: '按住 1 秒', keep: '继续按住', sent: '求救已发出，等待值班员接手', leaves: '正在发出求救…', waits: '求救还没有发出，一有网络立即发出。能打电话请拨打：',
-    taken: (at: string) => `值班员已接手 ${at}`, cleared: (at: string) => `值班员已结束您的求救 ${at}`,
-    own: '您本人的求救：', handled: '已处置', overdue: '还没有人接手。能打电话请拨打：',
+    taken: (name: string | undefined, at: string) => `${name ? `${name} ` : '值班员'}已接手 ${at}`,
+    cleared: (name: string | undefined, at: string) => `${name ? `${name} ` : '值班员'}已结束您的求救 ${at}`,
+    result: '结果：', says: (who: string) => `${who}：`, write: '在哪里？几个人？有伤吗？',
+    words_wait: (text: string) => `还没发出：${text}`, words_sent: (text: string) => `已发出：${text}`,
+    safe: '我已安全', unsafe: '再有危险，请按住“紧急”', remove: '误按，删除',
+    safety: { unsent: '“我已安全”还没发出', written: '“我已安全”已发给值班室', noted: '值班室已收到“我已安全”' },
+    own: '您本人的求救：', overdue: '还没有人接手。能打电话请拨打：',
     ended: '这部手机已停用。仍可按住“紧急”求救，但收不到回复。遇到危险也请拨打',
     ended_sent: (at: string) => `求救已于 ${at} 送到服务器。这部手机已停用，收不到回复，请同时拨打`,
-    shut_out: '这部手机没有登记，不能求救。遇到危险请拨打', undoing: '正在撤销…', undo: (s: number) => `误按，撤销（${s}）`,
+    shut_out: '这部手机没有登记，不能求救。遇到危险请拨打', undoing: '正在撤销…', undo: (s: number) => `误按，撤销 ${s}`,
     undone: '已撤销', end: '结束紧急呼叫', mistake: '误按，本人已撤销',
   },
   groups: {
@@ -120,6 +125,8 @@ export const zh = {
   call: call.zh,
   status: {
     title: '我的状态', standby: '待命', en_route: '出动', on_scene: '到场', needs_support: '需要支援', plea: '请求支援',
+    taken: (name?: string) => `${name ? `${name} ` : '值班员'}已接手`,
+    handled: (result: string) => (result ? `已处置：${result}` : '已处置'),
     unsent: '没有网络，支援请求还没发出。请打电话：',
   },
   elsewhere: { title: '对讲已在另一个页面打开，本页已暂停。', go_on: '在本页继续' },
@@ -149,7 +156,7 @@ export const zh = {
     kinds: {
       head_count: '转移人数',
       alert: '紧急求救', recall: '撤销求救', receipt: '确认', notice: '确认收到预警', message: '消息', fix: '位置', report_photo: '报告的照片',
-      status: '我的状态', answer: '反馈',
+      status: '我的状态', answer: '反馈', safe: '我已安全',
     },
     files: (n: number) => `${n} 个附件`,
   },
@@ -265,8 +272,15 @@ export const en: typeof zh = {
   alarm: {
     name: 'SOS', hold: 'Hold for 1 s', keep: 'Keep holding', sent: 'Sent, waiting for a dispatcher', leaves: 'Sending the SOS…',
     waits: 'Not sent yet. It goes as soon as there is a network. If you can, telephone:',
-    own: 'Your own SOS: ', handled: 'Dealt with',
-    taken: (at) => `A dispatcher has taken your SOS, ${at}`, cleared: (at) => `A dispatcher has closed your SOS, ${at}`,
+    own: 'Your own SOS: ', taken: (name, at) => `${name ?? 'A dispatcher'} has taken your SOS, ${at}`,
+    cleared: (name, at) => `${name ?? 'A dispatcher'} has closed your SOS, ${at}`,
+    result: 'Result: ', says: (who) => `${who}: `, write: 'Where? How many? Hurt?',
+    words_wait: (text) => `Not sent yet: ${text}`, words_sent: (text) => `Sent: ${text}`,
+    safe: 'I am safe', unsafe: 'In danger again? Hold SOS', remove: 'Delete SOS',
+    safety: {
+      unsent: '“I am safe” is not sent yet', written: '“I am safe” went to the duty room',
+      noted: 'The duty room has “I am safe”',
+    },
     overdue: 'Nobody has taken it yet. If you can, telephone:',
     ended: 'This phone is revoked. Holding SOS still calls for help, but no answer comes here. In danger, also telephone',
     ended_sent: (at) => `Your SOS reached the server at ${at}. This phone is revoked and gets no answer, so also telephone`,
@@ -338,6 +352,8 @@ export const en: typeof zh = {
   call: call.en,
   status: {
     title: 'My status', standby: 'Standby', en_route: 'En route', on_scene: 'On scene', needs_support: 'Need help',
+    taken: (name) => `Taken by ${name ?? 'a dispatcher'}`,
+    handled: (result) => (result ? `Dealt with: ${result}` : 'Dealt with'),
     plea: 'I need help here', unsent: 'No network: your request has not been sent. Call:',
   },
   elsewhere: { title: 'The radio is open in another tab, so this one is paused.', go_on: 'Continue here' },
@@ -372,7 +388,7 @@ export const en: typeof zh = {
     kinds: {
       head_count: 'Head count',
       alert: 'Emergency', recall: 'Undo of an emergency', receipt: 'Confirmation', notice: 'Confirmation of a warning',
-      answer: 'Answer',
+      answer: 'Answer', safe: 'I am safe',
       message: 'Message', fix: 'Location', report_photo: 'Photo of a report', status: 'My status',
     },
     files: (n) => counted(n, 'file'),

@@ -1,4 +1,5 @@
 import { Checks, expect } from './day/checks.ts'
+import { caller } from './member/caller.ts'
 import { calls, conference } from './member/calls.ts'
 import { chats, keys } from './member/chats.ts'
 import { cutSpeech, laterNode } from './member/failures.ts'
@@ -15,7 +16,7 @@ const [program = '../../bin/guantong', folder] = process.argv.slice(2)
 const c = new Checks()
 await Night.run(program, async (night) => {
   const scene = await Scene.begin(night, folder)
-  for (const part of [calls, conference, chats, stranger, keys, status, cutSpeech, orders, offline, laterNode]) {
+  for (const part of [calls, conference, chats, stranger, keys, status, cutSpeech, orders, caller, offline, laterNode]) {
     await part(c, scene)
   }
   await c.check('no script fails', () => expect(!scene.faults.length, scene.faults))

@@ -1,7 +1,7 @@
 // Tests the logic of the phone's page (src/phone).
 import { describe, expect, it, vi } from 'vitest'
 import { codeIn } from '../../src/phone/account'
-import { Alarm, HOLD_MS, UNDO_MS } from '../../src/phone/alarm'
+import { Alarm, HOLD_MS, SAME_MS } from '../../src/phone/alarm'
 import { buttonDown } from '../../src/phone/buttons'
 import { limits } from '../../src/phone/limits'
 import { subscription } from '../../src/phone/notices'
@@ -25,16 +25,11 @@ describe('the emergency key', () => {
     a.down(2000)
     expect([a.fires(2000 + HOLD_MS), a.fires(2100 + HOLD_MS)]).toEqual([true, false])
   })
-  it('can be undone for five seconds, also while it is still held', () => {
+  it('counts a later press as a further call for help', () => {
     const a = new Alarm()
-    a.down(0)
-    a.fires(HOLD_MS)
-    expect(a.undo(HOLD_MS + UNDO_MS - 1)).toBe(true)
-    expect(a.fires(HOLD_MS + UNDO_MS)).toBe(false) // the same press
-    const late = new Alarm()
-    late.down(0)
-    late.fires(HOLD_MS)
-    expect(late.undo(HOLD_MS + UNDO_MS)).toBe(false)
+    a.down(0); a.fires(HOLD_MS); a.up()
+    a.down(SAME_MS)
+    expect(a.fires(SAME_MS + HOLD_MS)).toBe(true)
   })
   it('raises no second alert when somebody presses on in fear', () => {
     const a = new Alarm()

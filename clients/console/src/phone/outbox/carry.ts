@@ -1,4 +1,4 @@
-import { sendAlert } from '../../alerts/send'
+import { refusedForGood, sendAlert } from '../../alerts/send'
 import { upload } from '../../messages/upload'
 import { WireError, post, put } from '../../wire/http'
 import type { Alert, Attachment, PersonStatus } from '../../wire/types'
@@ -8,6 +8,7 @@ import { useFeed } from '../feed'
 import { words } from '../words'
 import { budget, chunk, width } from '../width'
 import { shrink } from '../picture'
+import { tellMatters } from '../safe'
 import type { Item, Kept, Task } from './item'
 
 /** A text delayed by more than this says when it was written, so that old readings aren't taken as current. */
@@ -27,8 +28,10 @@ export async function carry(item: Item, files: Kept[], onProgress: OnProgress, s
   const unit = useSession().unit
   switch (task.kind) {
     case 'alert': return storeAlert(await sendAlert({ ...task, pressed: item.atServer }, id, item.at))
-    case 'recall': return storeAlert(await postWithNewer<Alert>(`/alerts/${task.alert}/clear`,
-      { result: words.value.alarm.mistake }, { press: task.alert, presses: 1 }, id))
+    case 'recall': return recall(task, id)
+    case 'safe':
+      if (await tellMatters(task.matter)) return 'gone'
+      return outcomeOf(await post('/messages', { to: [], text: words.value.alarm.safe, precedence: 'routine' }, id))
     case 'receipt': return outcomeOf(await sendReceipt(task, unit, id))
     case 'head_count': return outcomeOf(await post(`/orders/${task.order}/reached`, { unit, moved: task.moved }))
     case 'notice': return outcomeOf(await post(`/notices/${task.notice}/receipts`, { state: task.state }, id))
@@ -84,11 +87,23 @@ async function postWithNewer<T>(path: string, body: object, newer: object, id: s
 
 const outcomeOf = (reply: unknown): 'gone' | 'held' => ((reply as { held?: unknown } | undefined)?.held ? 'held' : 'gone')
 
+async function recall({ alert, unsure }: Extract<Task, { kind: 'recall' }>, id: string): Promise<'gone' | 'held'> {
+  try {
+    return storeAlert(await postWithNewer<Alert>(`/alerts/${alert}/clear`,
+      { result: words.value.alarm.mistake }, { press: alert, presses: 1 }, id))
+  } catch (err) {
+    const neverArrived = unsure && refusedForGood(err) && err.reason !== 'alert_taken' && err.fault !== 'conflict'
+    if (neverArrived) return 'gone'
+    throw err
+  }
+}
+
 /** Puts the alert from the server's reply into the feed, since its event may come much later. */
 function storeAlert(a: Alert | undefined): 'gone' | 'held' {
   if (!a) return 'held'
   const { alerts } = useFeed()
-  if (!alerts.has(a.id) || a.state === 'cleared') alerts.set(a.id, a)
+  const known = alerts.get(a.id)
+  if (!known || a.state === 'cleared' || (a.presses ?? 1) > (known.presses ?? 1)) alerts.set(a.id, a)
   return 'gone'
 }
 

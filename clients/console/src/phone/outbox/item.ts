@@ -7,15 +7,23 @@ export interface Kept { name: string; type: string; data: ArrayBuffer }
 /** The content of an outbox item. */
 export type Task =
   | { kind: 'alert'; group?: Num; lat?: number; lon?: number; text?: string }
-  /** Withdraws an alert that was raised by mistake. */
-  | { kind: 'recall'; alert: ID }
+  /** Withdraws an alert that was raised by mistake. `unsure`: the site may never have got it. */
+  | { kind: 'recall'; alert: ID; unsure?: boolean }
+  /** "I am safe". `matter` is missing if the site hadn't got the call for help yet. */
+  | { kind: 'safe'; matter?: ID }
   /** `order` is confirmed directly if the user isn't a recipient of the order's message. */
   | { kind: 'receipt'; message?: ID; order?: ID; state: ReceiptState }
   | { kind: 'head_count'; order: ID; moved: number }
   | { kind: 'notice'; notice: ID; state: OwnStep }
   | { kind: 'answer'; notice: ID; said: Statement }
-  /** Without a recipient it goes to the duty room. `fit`: shrink its pictures for the link. `later`: send it last. */
-  | { kind: 'message'; to: Num[]; text: string; precedence: Precedence; files: number; fit: boolean; later?: boolean }
+  /**
+   * Without a recipient it goes to the duty room. `fit`: shrink its pictures for the link. `later`: send it last.
+   * `sos`: it was spoken during a call for help, and the site takes it for one.
+   */
+  | {
+    kind: 'message'; to: Num[]; text: string; precedence: Precedence; files: number; fit: boolean
+    later?: boolean; sos?: boolean
+  }
   /** thread: the same in all reports about one incident. */
   | { kind: 'report'; thread: ID; stage: ReportStage; form: ReportForm }
   | { kind: 'report_photo'; report: ID; files: 1; fit: boolean }
@@ -53,8 +61,18 @@ export function rank({ task }: Item): number {
     case 'receipt': return task.state === 'signed' ? 1 : 8
     case 'message': return 2 + precedences.indexOf(task.precedence) + (task.later ? 10 : 0)
     case 'report': case 'report_photo': return 2 + precedences.indexOf('immediate')
+    case 'safe': return 2 + precedences.indexOf('routine')
     case 'status': case 'fix': return 7
   }
+}
+
+export const isPartOfSos = ({ task }: Item): boolean => task.kind === 'alert' || (task.kind === 'message' && !!task.sos)
+
+/** "I am safe" mustn't pass a call for help from before it, nor be passed by a later one, which it would take back. */
+function mustFollow(item: Item, earlier: Item): boolean {
+  if (earlier.state !== 'waiting' || earlier.by !== item.by || earlier.at >= item.at) return false
+  if (item.task.kind === 'safe') return isPartOfSos(earlier) || earlier.task.kind === 'status'
+  return earlier.task.kind === 'safe' && ['message', 'status'].includes(item.task.kind)
 }
 
 /** The next item to send in a lane. Only items of the user `by` count: an earlier user's need a manual retry. */
@@ -63,10 +81,13 @@ export function next(items: Item[], lane: Lane, by: string, skipped?: Set<ID>): 
     task.kind === 'report_photo' && items.some((r) => r.id === task.report && r.state !== 'held')
   return items
     .filter((i) => i.state === 'waiting' && i.by === by && laneOf(i) === lane && !awaitsReport(i) && !skipped?.has(i.id))
+    .filter((i) => !items.some((earlier) => mustFollow(i, earlier)))
     .sort((a, b) => rank(a) - rank(b) || a.at - b.at)[0]
 }
 
-/** The queued fixes or statuses that a newer one makes obsolete: the server keeps only the latest. */
-export const overtaken = (items: Item[], by: Item): Item[] => (['fix', 'status'].includes(by.task.kind)
-  ? items.filter((i) => i.task.kind === by.task.kind && i.id !== by.id && i.at <= by.at)
-  : [])
+/** The server keeps only the latest fix and status, and a caller who presses the key again is no longer safe. */
+const replaces: Partial<Record<Task['kind'], Task['kind']>> = { fix: 'fix', status: 'status', alert: 'safe' }
+
+/** The queued items that a newer one makes obsolete. */
+export const overtaken = (items: Item[], by: Item): Item[] =>
+  items.filter((i) => i.task.kind === replaces[by.task.kind] && i.id !== by.id && i.at <= by.at)

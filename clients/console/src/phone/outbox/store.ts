@@ -72,8 +72,10 @@ export const useOutbox = defineStore('outbox', () => {
       id, at, atServer: atServer && atServer - ageMs, by: session.name || owner, task, state: 'waiting',
     }
     await storage.put(item, files)
-    // A new fix or status replaces the older ones that still wait.
-    for (const old of overtaken(items.value, item)) if (!inFlight.has(old.id)) await forget(old.id)
+    for (const old of overtaken(items.value, item)) {
+      // An attempt that is under way may fail, and "I am safe" must never be repeated after a new press.
+      if (!inFlight.has(old.id) || old.task.kind === 'safe') await forget(old.id)
+    }
     items.value = [...items.value.filter((i) => i.id !== id), item]
     kick()
     return id
@@ -113,14 +115,16 @@ export const useOutbox = defineStore('outbox', () => {
     kick()
   }
 
-  /** The next item that can go now. An alert needs only a session: a link may be too thin for the WebSocket. */
+  /** The next item that can go now. A call for help needs only a session: the WebSocket may fail on a thin link. */
   function nextDue(lane: Lane, skipped?: Set<ID>): Item | undefined {
     const item = next(items.value, lane, session.name, skipped)
     if (link.up) return item
-    return item?.task.kind === 'alert' && session.phase === 'ready' && navigator.onLine ? item : undefined
+    return lane === 'help' && session.phase === 'ready' && navigator.onLine ? item : undefined
   }
   /** Starts sending in each idle lane. */
   const kick = (): void => { for (const lane of lanes) void drainLane(lane) }
+  /** Whether an idle lane has something to send, such as an item that has waited for one of another lane. */
+  const isReady = (lane: Lane): boolean => !failures[lane] && !!nextDue(lane) && !lacksRoom(nextDue(lane)!)
   async function drainLane(lane: Lane): Promise<void> {
     if (busyLanes.has(lane) || (!link.up && !nextDue(lane))) return
     busyLanes.add(lane)
@@ -133,6 +137,7 @@ export const useOutbox = defineStore('outbox', () => {
         while (outcome === 'went') outcome = await sendNext(lane, skipped)
       })
     } catch { outcome = 'failed' } finally { busyLanes.delete(lane) }
+    for (const other of lanes) if (other !== lane && isReady(other)) void drainLane(other)
     if (!nextDue(lane)) return
     const added = nextDue(lane, skipped)
     const isNewAlert = added?.task.kind === 'alert' && !added.started && added.id !== first

@@ -1,3 +1,4 @@
+import { SAME_MS } from '../../../src/phone/alarm.ts'
 import type { Message, PersonStatus } from '../../../src/wire/types.ts'
 import type { Checks } from '../day/checks.ts'
 import { expect } from '../day/checks.ts'
@@ -66,13 +67,13 @@ export async function offline(c: Checks, s: Scene): Promise<void> {
   await c.check('a reload without the server keeps the emergency call, and the words being recorded', async () => {
     await site.node.kill()
     await phone.says('ptt', '按住录音')
-    await phone.id('end-emergency').waitFor() // from now on a press is another alert
+    await phone.page.waitForTimeout(SAME_MS) // from now on a press is another alert
     await phone.hold('emergency', async () => {
       await phone.says('ptt', '正在录音')
       await phone.page.waitForTimeout(3000)
       await phone.page.reload()
     })
-    await phone.id('end-emergency').waitFor()
+    await phone.id('safe').waitFor()
     await s.shot('offline-sos')
     await site.node.serve()
     await s.find<Message>('/messages', (m) => m.duty_room && m.text.includes('录音被打断') && m.attachments?.length)

@@ -35,13 +35,13 @@ export async function urgent(c: Checks, site: Site, wang: Phone, zhang: Phone, l
     await wang.hold('emergency', () => wang.id('undo').waitFor())
     await wang.id('undo').tap()
     await until(async () => (await site.list<Alert>('/alerts')).every((a) => a.state === 'cleared'))
-    await Promise.all([gone(zhang), wang.id('end-emergency').waitFor({ state: 'detached' })])
+    await Promise.all([gone(zhang), wang.id('safe').waitFor({ state: 'detached' })])
   })
-  await c.check('an alert tells the others where to go, and its emergency call can be ended', async () => {
+  await c.check('an alert tells the others where to go, and "I am safe" ends its emergency call', async () => {
     await wang.hold('emergency', () => zhang.says('urgent', /王芳（自报） 发出紧急求救.*南 1\.0+ km/s))
     for (const p of [zhang, leader]) await p.id('confirm').tap()
-    await wang.id('end-emergency').tap()
-    await wang.id('end-emergency').waitFor({ state: 'detached' })
+    await wang.id('safe').tap()
+    await wang.says('sos-safety', '值班室已收到')
     const [bursts, alert] = [() => site.list<Burst>('/bursts?limit=1'), (await site.list<Alert>('/alerts?open=1'))[0]]
     const began = Date.now()
     await wang.talk(1000)
