@@ -86,14 +86,14 @@ func TestConfirmingAnUpgradeStoresTheMattersOfAllThatWaits(t *testing.T) {
 	d := newDutyDesk(t, state.PreviousVersion)
 	d.plea("救命")
 	d.do("take", d.wantOne(matter.Waiting, ""), "", 200, "")
-	const strangers = 700 // more than one command has room for
-	for i := range strangers {
-		d.Do(command.MessagePost, state.Message{To: []fusion.Number{18001}, Text: "救命", Precedence: fusion.Flash,
-			Outside: &state.Outside{Number: fmt.Sprint("1390000", 1000+i)}})
+	const callers = 700 // more than one command has room for
+	for i := range fusion.Number(callers) {
+		d.Do(command.UnitSet, state.Unit{Number: 13000 + i, Name: "村民", Kind: state.PersonUnit})
+		d.Do(command.MessagePost, state.Message{From: 13000 + i, To: []fusion.Number{18001}, Text: "救命"})
 	}
 	d.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	for range 4 {
-		wantReply(t, d.House, d.dora, "GET /queue?limit=1", "", 200, fmt.Sprintf(`"total":%d`, strangers+1))
+		wantReply(t, d.House, d.dora, "GET /queue?limit=1", "", 200, fmt.Sprintf(`"total":%d`, callers+1))
 		d.Do(command.EventsTrim, state.SeqKey{})
 	}
 	wantReply(t, d.House, login(t, d.House, "alice"), "GET /me/matters", "", 200, `"taken_by":"dora"`)

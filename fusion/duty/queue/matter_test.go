@@ -90,6 +90,28 @@ func TestAPleaThatIsTakenStaysUntilItIsEndedWithAResult(t *testing.T) {
 	}
 }
 
+func TestTheSitesBelowLearnWhatBecameOfAPleaFromAbove(t *testing.T) {
+	c := newCounty(t)
+	c.shareGroup()
+	plea := c.above.writeToGroup(c.above.addPerson(1), "救命")
+	c.run(5 * time.Second)
+	c.above.read(plea)
+	c.run(5 * time.Second)
+	c.wantMatter(c.below, queue.Plea, "zhiban@1")
+}
+
+func TestATakenSOSThatIsMarkedAsPlayLeavesTheRealMatters(t *testing.T) {
+	c := newCounty(t)
+	d := c.below
+	d.beginExercise()
+	sos := d.Do(command.AlertRaise, state.Alert{Unit: d.addPerson(1)})
+	d.take(state.Alert{ID: sos})
+	d.Do(command.AlertPlay, state.AlertChange{ID: sos})
+	if items := c.items(d); len(items) != 1 || items[0].Lead.Exercise == "" {
+		t.Errorf("the queue is %+v", items)
+	}
+}
+
 func TestATextThatClimbsIsTheSameMatterAbove(t *testing.T) {
 	c := newCounty(t)
 	c.shareGroup()

@@ -114,7 +114,7 @@ func (b *Book) note(x cause) {
 	m, i := b.find(x.ID)
 	switch {
 	case m == nil:
-		if x.Unread || (x.Object == AlertObject && !x.Over) {
+		if x.isLive() {
 			b.join(x)
 		}
 	case m.State == Ended && x.isAnew(m.Parts[i]):
@@ -125,13 +125,16 @@ func (b *Book) note(x cause) {
 		}
 	case x.superseded:
 		b.remove(m, i)
-	case string(tail(m.About)) != string(tail(x.about)) && x.Unread: // it has become real, or its incident was merged
+	case string(tail(m.About)) != string(tail(x.about)) && x.isLive(): // it was marked or made real, or merged
 		b.remove(m, i)
 		b.join(x)
 	default:
 		b.update(m, i, x)
 	}
 }
+
+// isLive reports whether the object itself says that something is owed.
+func (x cause) isLive() bool { return x.Unread || (x.Object == AlertObject && !x.Over) }
 
 // isAnew reports whether an object waits again after it was read, as when more texts are gathered into a message.
 func (x cause) isAnew(old Part) bool { return x.Unread && !old.Unread && !x.readInMatter }

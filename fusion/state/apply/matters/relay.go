@@ -91,6 +91,9 @@ func sitesConcerned(c *apply.Change, parts []fusion.ID) (sites []fusion.Site) {
 		a, _ := kv.Get[state.Alert](c, table.Alert.OfID(id))
 		m, _ := kv.Get[state.Message](c, table.Message.OfID(id))
 		sites = append(sites, cmp.Or(a.Unit, m.From).Site())
+		for _, k := range kv.Keys(c, table.Carriage.OfID(id), kv.NoLimit) { // our own plea may have gone down too
+			sites = append(sites, k.LastSite())
+		}
 		for _, s := range above {
 			if _, sent := apply.CarriageOf(c, id, s); sent || a.CallsInvolve(s) || c.SharedWith(a.Group, s) {
 				sites = append(sites, s)
