@@ -36,7 +36,7 @@ func (s *personStatusRoutes) subject() subject {
 			{pattern: "POST /person-statuses/{n}/handled",
 				handler: withNumberBody(asRequest2(s, s.statuses.HandleSupport)),
 				right:   identity.TalkAnywhere, limit: 1 << 10,
-				summary: "Note that a person's need for support is dealt with. The status stays theirs to change."},
+				summary: "Take a person's need for support. Its matter stays until it is ended, and the status is theirs to change."},
 			{pattern: "GET /person-statuses",
 				handler: listOf(s, (*state.View).PersonStatuses, seesPersonStatus, nil),
 				summary: "What people have last said that they are doing. Dispatchers get all, others their own."},

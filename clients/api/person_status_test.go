@@ -78,7 +78,7 @@ func TestANeedForSupportIsLoggedAndHandledOnlyAsItWasSeen(t *testing.T) {
 		logged = append(logged, e.Text)
 	}
 	const who = "队员（自报）："
-	want := []string{who + "出动（10 分钟前，延迟送达）", who + "需要支援", who + "需要支援", who + "需要支援（已处置）"}
+	want := []string{who + "出动（10 分钟前，延迟送达）", who + "需要支援", who + "需要支援", who + "需要支援（已接手）"}
 	if slices.Sort(logged); !slices.Equal(logged, want) {
 		t.Errorf("the log says %q", logged)
 	}

@@ -48,7 +48,7 @@ function save(usual = ''): void {
       </button>
     </p>
     <form id="alert-result" class="field" @submit.prevent="result.trim() && save()">
-      <span>{{ $t('duty.result') }}</span>
+      <span>{{ $t('duty.result_seen') }}</span>
       <input v-model="result" maxlength="2000" data-testid="alert-result" :placeholder="$t('duty.result_hint')" />
     </form>
     <template #actions>

@@ -51,7 +51,7 @@ func inChinese(a state.Activity) string {
 		state.NeedsSupport: "需要支援"}[a]
 }
 
-// handleSupport notes that a dispatcher has dealt with a request for support.
+// handleSupport notes that a dispatcher has taken a request for support.
 func handleSupport(c *apply.Change, h state.SupportHandling) error {
 	c.Target = h.Unit.String()
 	x, _ := kv.Get[state.PersonStatus](c, table.PersonStatus.Of(h.Unit))
@@ -61,7 +61,11 @@ func handleSupport(c *apply.Change, h state.SupportHandling) error {
 	if x.HandledBy == "" {
 		x.HandledBy = c.Cmd.By
 		savePersonStatus(c, x)
-		logStatus(c, x, "（已处置）") // "(dealt with)"
+		remark := "（已接手）" // "(taken)": its matter ends later
+		if !state.IsUpgraded(c) {
+			remark = "（已处置）" // "(dealt with)"
+		}
+		logStatus(c, x, remark)
 	}
 	return nil
 }

@@ -29,7 +29,7 @@ export async function status(c: Checks, s: Scene): Promise<void> {
     await screen.getByTestId('deployed').filter({ hasText: '到场 1' }).waitFor()
     await visit(desk, 'positions')
     await desk.getByTestId('log-kind').selectOption({ label: '人员状态' })
-    for (const line of ['需要支援', '需要支援（已处置）', '到场']) {
+    for (const line of ['需要支援', '需要支援（已接手）', '到场']) {
       await desk.getByText(`巡查员1（自报）：${line}`).first().waitFor()
     }
     await s.shotOf(desk, 'desk-log')
