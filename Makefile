@@ -233,7 +233,7 @@ test-package: package
 # audit asks the public databases for known vulnerabilities in the Go code that we call, and in the pages' libraries.
 # It needs a network.
 audit:
-	$(GO) run golang.org/x/vuln/cmd/govulncheck@v1.10.0 ./...
+	$(GO) run golang.org/x/vuln/cmd/govulncheck@v1.11.0 ./...
 	cd $(CONSOLE) && npm audit --omit=dev
 
 # fuzz gives every fuzz target FUZZTIME.

@@ -1,12 +1,11 @@
 package drawing
 
 import (
+	"encoding/json/jsontext"
 	"errors"
 	"io"
 	"strconv"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/drawing/projection"
@@ -168,9 +167,9 @@ func (g *geojson) esri(o *geometry, name string) error {
 		}
 		o.esriPoint = true
 		if name == "x" {
-			o.x = t.Float()
+			o.x = coordinate(t)
 		} else {
-			o.y = t.Float()
+			o.y = coordinate(t)
 		}
 		return nil
 	}
@@ -246,28 +245,25 @@ func (g *geojson) coordinates(o *geometry) error {
 			if depth == 0 {
 				return nil
 			}
-		case jsonNumber:
+		case jsonNumber, jsonNull, '"':
+			g.needsConversion = g.needsConversion || t.Kind() == '"'
 			if numbers < len(at) {
-				at[numbers] = t.Float()
-			}
-			numbers++
-		case '"': // a number in quotes
-			g.needsConversion = true
-			if numbers < len(at) {
-				if at[numbers], err = strconv.ParseFloat(strings.TrimSpace(t.String()), 64); err != nil {
-					at[numbers] = invalidCoordinate
-				}
-			}
-			numbers++
-		case jsonNull:
-			if numbers < len(at) {
-				at[numbers] = invalidCoordinate
+				at[numbers] = coordinate(t)
 			}
 			numbers++
 		default:
 			return fusion.E(fusion.BadRequest, "bad_layer", "coordinates at %s hold something else than numbers", g.dec.StackPointer())
 		}
 	}
+}
+
+// coordinate reads a number, which some programs write in quotes.
+func coordinate(t jsontext.Token) float64 {
+	n, err := strconv.ParseFloat(strings.TrimSpace(t.String()), 64)
+	if err != nil {
+		return invalidCoordinate
+	}
+	return n
 }
 
 // properties finds the name among the properties of a feature.

@@ -2,7 +2,7 @@
 // Guantong doesn't depend on them.
 module github.com/guantong-net/guantong/testbed/drill/rival/programs
 
-go 1.26.0
+go 1.27.0
 
 tool (
 	github.com/nats-io/nats-server/v2
