@@ -36,8 +36,8 @@ func TestTheServerTakesAllThatTheGoClientSends(t *testing.T) {
 			continue
 		}
 		args := []reflect.Value{}
-		for k := range f.Type().NumIn() {
-			args = append(args, filled(t, f.Type().In(k)))
+		for in := range f.Type().Ins() {
+			args = append(args, filled(t, in))
 		}
 		call := f.Call
 		if f.Type().IsVariadic() {

@@ -25,8 +25,8 @@ func fillFromFew(v reflect.Value, r *rand.Rand, depth int) {
 		v.Set(reflect.MakeSlice(v.Type(), 1, 1))
 		fillFromFew(v.Index(0), r, depth+1)
 	case v.Kind() == reflect.Struct:
-		for i := range v.NumField() {
-			fillFromFew(v.Field(i), r, depth+1)
+		for _, field := range v.Fields() {
+			fillFromFew(field, r, depth+1)
 		}
 	}
 }

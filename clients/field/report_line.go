@@ -20,7 +20,7 @@ import (
 func ReadReport(line string) Report {
 	r := Report{Counts: map[string]int{}, Supplies: map[string]string{}}
 	var text []string
-	for _, word := range strings.Fields(line) {
+	for word := range strings.FieldsSeq(line) {
 		plain := strings.TrimRight(input.Plain(word), ",;.")
 		if !r.readHead(plain) && !r.readFigure(plain) {
 			text = append(text, word)

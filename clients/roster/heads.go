@@ -63,7 +63,7 @@ func newHeadings() headings {
 		Deputy:     "deputy 替补 替补人 替补人员 代理人 代班人",
 		Superior:   "superior 上级 直接上级 直属上级",
 	} {
-		for _, word := range strings.Fields(words) {
+		for word := range strings.FieldsSeq(words) {
 			h[word] = column(c)
 		}
 	}

@@ -29,7 +29,7 @@ func workbook(t *testing.T, sheets ...string) string {
 			xml += "</row>"
 		}
 		xml += "</sheetData>"
-		for _, ref := range strings.Fields(merged) {
+		for ref := range strings.FieldsSeq(merged) {
 			xml += `<mergeCell ref="` + ref + `"/>`
 		}
 		parts[fmt.Sprintf("xl/%d.xml", i)] = xml + "</worksheet>"

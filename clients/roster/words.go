@@ -29,7 +29,7 @@ var orgSeparators = strings.NewReplacer("／", "/", "\\", "/", "＼", "/", ">", 
 // orgPath writes an organisation as a path: 某县应急管理局/指挥中心.
 func orgPath(text string) string {
 	var levels []string
-	for _, l := range strings.Split(orgSeparators.Replace(text), "/") {
+	for l := range strings.SplitSeq(orgSeparators.Replace(text), "/") {
 		if l = input.Name(l); l != "" {
 			levels = append(levels, l)
 		}

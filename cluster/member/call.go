@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"fmt"
 	"net"
+	"slices"
 	"time"
 
 	"github.com/guantong-net/guantong/cluster/mux"
@@ -43,8 +44,8 @@ func CallForHelp(ctx context.Context, from net.IP, address string, home pki.Card
 // fitCalls returns the last bundles, as many as one request may have.
 func fitCalls(bundles [][]byte) [][]byte {
 	octets := 0
-	for i := len(bundles) - 1; i >= 0; i-- {
-		if octets += len(bundles[i]); octets > maxCallOctets || len(bundles)-i > maxCalls {
+	for i, bundle := range slices.Backward(bundles) {
+		if octets += len(bundle); octets > maxCallOctets || len(bundles)-i > maxCalls {
 			return bundles[i+1:]
 		}
 	}

@@ -15,7 +15,7 @@ var (
 // as one word that contains white space, or as several words.
 func Unwrap(words []string) []string {
 	var out []string
-	for _, word := range strings.Fields(strings.Join(words, " ")) {
+	for word := range strings.FieldsSeq(strings.Join(words, " ")) {
 		if last := len(out) - 1; last >= 0 && continues(out[last], word) {
 			out[last] += word
 			continue

@@ -113,7 +113,7 @@ func stateFromVars(vars map[string]string) (State, error) {
 		return State{}, fmt.Errorf("%w: no ups.status", ErrAnswer)
 	}
 	s := State{Known: true, Status: displayText(status), Charge: unknownValue, Runtime: unknownValue}
-	for _, word := range strings.Fields(status) {
+	for word := range strings.FieldsSeq(status) {
 		switch word {
 		case "OB":
 			s.OnBattery = true

@@ -65,7 +65,7 @@ func Telephones(s string) (list []string, ok bool) {
 			list = append(list, number)
 			continue
 		}
-		for _, word := range strings.Fields(part) {
+		for word := range strings.FieldsSeq(part) {
 			number := Telephone(word)
 			if len(number) < minSeparateDigits {
 				return nil, false

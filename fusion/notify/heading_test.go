@@ -138,7 +138,7 @@ func TestAHazardKeepsItsNameThroughAnUpdateAndInCAP(t *testing.T) {
 		}))
 		file, _, err := capxml.Write(n.Warning.Warning)
 		s.must(err)
-		for _, word := range strings.Fields(want) {
+		for word := range strings.FieldsSeq(want) {
 			if !strings.Contains(string(file), ">"+word+"<") {
 				t.Errorf("%s is missing in %s", word, file)
 			}

@@ -2,6 +2,7 @@ package switchboard
 
 import (
 	"encoding/json"
+	"slices"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -295,9 +296,9 @@ type endedCalls struct {
 }
 
 func (p *endedCalls) find(id fusion.ID) (callVersion, bool) {
-	for i := len(p.list) - 1; i >= 0; i-- {
-		if p.list[i].Call.ID == id {
-			return p.list[i], true
+	for _, shared := range slices.Backward(p.list) {
+		if shared.Call.ID == id {
+			return shared, true
 		}
 	}
 	return callVersion{}, false

@@ -25,14 +25,12 @@ func TestBeginAndEndFrameEveryPacketUnderChurn(t *testing.T) {
 	sinks[5].refuse = true
 	var wg sync.WaitGroup
 	for n := range 4 {
-		wg.Add(1)
-		go func() {
-			defer wg.Done()
+		wg.Go(func() {
 			rng := rand.New(rand.NewPCG(seed, uint64(n)))
 			for round := range 8 {
 				churn(t, sw, sinks, ids[(n+round)%3], rng)
 			}
-		}()
+		})
 	}
 	wg.Wait()
 	deadline := time.After(20 * time.Second)

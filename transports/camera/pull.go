@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"maps"
 	"math/rand/v2"
 	"sync"
 	"time"
@@ -365,9 +366,7 @@ func (p *Pull) connectionState() transports.GatewayState {
 		Name: p.cfg.Name, Kind: p.cfg.Kind, Port: p.cfg.Port, Device: p.found.Device, Up: p.up, Since: p.since,
 		Bars: unknownBars, Bad: make(map[string]uint64, len(p.badInput)),
 	}
-	for k, n := range p.badInput {
-		st.Bad[k] = n
-	}
+	maps.Copy(st.Bad, p.badInput)
 	if p.found.Codec != 0 {
 		st.Facts = append(st.Facts, transports.Fact{Name: "codec", Value: p.found.Codec.String()})
 	}

@@ -2,6 +2,7 @@ package satphone
 
 import (
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/warthog618/sms/encoding/tpdu"
@@ -94,8 +95,7 @@ func (o *outgoingTexts) applyStatusReport(t *tpdu.TPDU) (callback func(bool), de
 		return nil, false
 	}
 	delivered = t.ST&statusClassMask == classCompleted
-	for i := len(o.sent) - 1; i >= 0; i-- {
-		m := o.sent[i]
+	for i, m := range slices.Backward(o.sent) {
 		for j, ref := range m.refs {
 			if ref != int(t.MR) || !sameNumber(m.To, t.RA.Number()) { // message reference, recipient address
 				continue

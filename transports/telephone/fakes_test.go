@@ -2,6 +2,7 @@ package telephone
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -90,12 +91,7 @@ func (b *fakeSwitchboard) wait(what string, ok func() bool) {
 
 func (b *fakeSwitchboard) has(e string) func() bool {
 	return func() bool {
-		for _, x := range b.events {
-			if x == e {
-				return true
-			}
-		}
-		return false
+		return slices.Contains(b.events, e)
 	}
 }
 

@@ -55,8 +55,8 @@ func TestTheManualNamesEveryKey(t *testing.T) {
 
 func checkKeysListed(t *testing.T, typ reflect.Type, tree map[string]any, path string) {
 	t.Helper()
-	for i := range typ.NumField() {
-		f := typ.Field(i)
+	for f := range typ.Fields() {
+		f := f
 		key := f.Tag.Get("yaml")
 		if key == ",inline" {
 			checkKeysListed(t, f.Type, tree, path)
@@ -85,10 +85,10 @@ func checkKeysInComments(t *testing.T, typ reflect.Type, path string) {
 	if typ.Kind() != reflect.Struct {
 		return
 	}
-	for i := range typ.NumField() {
-		key, option, _ := strings.Cut(typ.Field(i).Tag.Get("yaml"), ",")
+	for field := range typ.Fields() {
+		key, option, _ := strings.Cut(field.Tag.Get("yaml"), ",")
 		if option == "inline" {
-			checkKeysInComments(t, typ.Field(i).Type, path)
+			checkKeysInComments(t, field.Type, path)
 			continue
 		}
 		if key != "-" && !bytes.Contains(Commented(), []byte(key+":")) {

@@ -100,8 +100,8 @@ func (w *stepWork) committed() bool {
 // earlierObjects lists what the run's steps of a kind have made, the latest first. If title isn't empty, only
 // steps with that title count.
 func (w *stepWork) earlierObjects(kind state.StepKind, title string) (ids []fusion.ID) {
-	for i := len(w.runSteps) - 1; i >= 0; i-- {
-		if x := w.runSteps[i]; x.Step.Kind == kind && x.State == state.StepDone && (title == "" || x.Step.Title == title) {
+	for _, x := range slices.Backward(w.runSteps) {
+		if x.Step.Kind == kind && x.State == state.StepDone && (title == "" || x.Step.Title == title) {
 			ids = append(ids, x.Result.Objects...)
 		}
 	}

@@ -132,8 +132,7 @@ func (r *reader) reportMissingKeys(n *yaml.Node) {
 // keysOf returns the types of a struct's fields by their keys.
 func keysOf(t reflect.Type) map[string]reflect.Type {
 	keys := make(map[string]reflect.Type)
-	for i := range t.NumField() {
-		f := t.Field(i)
+	for f := range t.Fields() {
 		key, option, _ := strings.Cut(f.Tag.Get("yaml"), ",")
 		switch {
 		case option == "inline":

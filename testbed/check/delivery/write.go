@@ -51,8 +51,7 @@ func Patiently(ctx context.Context, f func(context.Context) error) error {
 
 // isPermanent reports whether a repetition would fail too. It wouldn't if the server is down, busy or starting.
 func isPermanent(err error) bool {
-	var r *peer.Refusal
-	if errors.As(err, &r) {
+	if r, ok := errors.AsType[*peer.Refusal](err); ok {
 		switch r.Status {
 		case http.StatusUnauthorized, http.StatusTooManyRequests, http.StatusConflict:
 			return false

@@ -125,8 +125,7 @@ func rerun(ctx context.Context, network bool, out, errOut io.Writer) (bool, erro
 	}
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	err := cmd.Run()
-	var exit *exec.ExitError
-	if errors.As(err, &exit) {
+	if _, ok := errors.AsType[*exec.ExitError](err); ok {
 		return false, nil // the child has printed the reason
 	}
 	return err == nil, err

@@ -154,7 +154,7 @@ func (m *Message) Branch() string { return Parameter(m.Get("via"), "branch") }
 
 // Parameter returns a parameter of a header's value. It is empty if the parameter isn't there.
 func Parameter(value, name string) string {
-	for _, p := range strings.Split(value, ";") {
+	for p := range strings.SplitSeq(value, ";") {
 		if v, ok := strings.CutPrefix(strings.TrimSpace(p), name+"="); ok {
 			return v
 		}

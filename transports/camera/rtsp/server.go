@@ -174,9 +174,7 @@ func (s *Server) listenerState() transports.GatewayState {
 	defer s.mu.Unlock()
 	st := transports.GatewayState{Name: s.Name(), Kind: "rtsp_door", Port: s.cfg.Listen, Up: s.up, Since: s.since,
 		Bars: unknownBars, Bad: make(map[string]uint64, len(s.bad))}
-	for k, n := range s.bad {
-		st.Bad[k] = n
-	}
+	maps.Copy(st.Bad, s.bad)
 	cameras, players := 0, 0
 	for _, g := range s.sessions {
 		if g.isPlayer() {

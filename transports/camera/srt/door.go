@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net"
 	"net/netip"
 	"slices"
@@ -176,7 +177,7 @@ func resource(id string) string {
 	if !structured {
 		return id
 	}
-	for _, kv := range strings.Split(keys, ",") {
+	for kv := range strings.SplitSeq(keys, ",") {
 		if r, ok := strings.CutPrefix(kv, "r="); ok {
 			return r
 		}
@@ -198,9 +199,7 @@ func (d *Door) State() transports.GatewayState {
 	defer d.mu.Unlock()
 	st := transports.GatewayState{Name: d.Name(), Kind: "srt_door", Port: d.cfg.Listen, Up: d.ln != nil, Since: d.since,
 		Bars: unknownBars, Bad: make(map[string]uint64, len(d.denied))}
-	for k, n := range d.denied {
-		st.Bad[k] = n
-	}
+	maps.Copy(st.Bad, d.denied)
 	if d.err != nil {
 		st.Fault, st.Why = transports.FaultUnplugged, d.err.Error()
 	}

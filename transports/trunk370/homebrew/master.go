@@ -11,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net"
 	"net/netip"
 	"slices"
@@ -111,9 +112,7 @@ func (m *Master) Strangers() map[string]uint64 {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	out := make(map[string]uint64, len(m.strangers))
-	for why, n := range m.strangers {
-		out[why] = n
-	}
+	maps.Copy(out, m.strangers)
 	return out
 }
 

@@ -58,7 +58,7 @@ func NewCoder() *Coder {
 	c := &Coder{charset: newCharset()}
 	c.dictionary = c.charset.append(nil, training)
 	var lines [][]byte
-	for _, l := range bytes.Split(c.dictionary, []byte("\n")) {
+	for l := range bytes.SplitSeq(c.dictionary, []byte("\n")) {
 		if len(l) > 0 {
 			lines = append(lines, l)
 		}

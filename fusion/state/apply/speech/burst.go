@@ -1,6 +1,8 @@
 package speech
 
 import (
+	"slices"
+
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/apply"
@@ -62,10 +64,8 @@ func checkBurst(c *apply.Change, b state.Burst) error {
 		return refuse.Bad("bad_burst", "a burst has a start, and no length below 0")
 	}
 	for i, g := range b.Groups {
-		for _, other := range b.Groups[:i] {
-			if other == g {
-				return refuse.Bad("bad_burst", "group %s is named twice", g)
-			}
+		if slices.Contains(b.Groups[:i], g) {
+			return refuse.Bad("bad_burst", "group %s is named twice", g)
 		}
 	}
 	return nil
