@@ -51,7 +51,7 @@ type Call struct {
 
 	Away Away `json:",omitempty"` // why the other site's party doesn't hear now
 
-	unheard bool // it has ended after the page of its dispatcher had gone
+	consoleGone bool // its dispatcher's console was closed before the call ended
 }
 
 // endsWithNode reports whether the call ends with its node.
@@ -64,8 +64,8 @@ func (c Call) Outside() bool { return c.From.Unit == 0 && c.From.Digits != "" }
 func (c Call) record(now time.Time) state.CallRecord {
 	r := state.CallRecord{
 		ID: c.ID, From: c.From.Unit, FromName: c.From.Name, Outside: c.Outside(), To: c.To, ToDigits: c.Digits, Position: c.Position,
-		By: c.By, Start: state.MillisOf(c.Started), Answered: state.MillisOf(c.Answered), End: state.MillisOf(now), Result: "answered",
-		Exercise: c.Exercise,
+		By: c.By, Start: state.MillisOf(c.Started), Answered: state.MillisOf(c.Answered), End: state.MillisOf(now),
+		Result: c.result(), Exercise: c.Exercise,
 		// These calls don't count as returning a missed call: in a call into a group, such as a roll-call,
 		// nobody asks why the person had called. A call that broke off may have ended before that question.
 		NoCallBack: c.Group != 0 || c.brokeOff() || c.Cause == NodeLost,
@@ -77,65 +77,82 @@ func (c Call) record(now time.Time) state.CallRecord {
 		r.FromName = fusion.Shorten(r.FromName, max(0, state.MaxName-len(digits))) + digits
 	}
 	r.FromName = fusion.Shorten(r.FromName, state.MaxName)
-	switch {
-	case c.brokeOff() && c.From.Unit != c.ByUnit: // the caller isn't the dispatcher who served it
-		r.Result = "missed"
-	case !c.Answered.IsZero(): // the result stays "answered"
-	case c.turnedAway(): // we couldn't take it; the caller may need help, so dispatchers must call back
-		r.Result = "missed"
-	case c.Cause == BusyHere:
-		r.Result = "busy"
-	case c.Cause == Failed || c.Cause == NotFound || c.Cause == Overloaded || (c.Cause == NoWay && c.From.Site == 0):
-		r.Result = "failed"
-	case c.Cause == Refused || c.Cause == NotAllowed:
-		r.Result = "refused"
-	default:
-		r.Result = "missed"
-	}
 	return r
 }
 
-// brokeOff reports whether a call has ended before its caller may have finished: on hold, after the dispatcher's
-// page had gone, or with its node or link.
+// result names the call's outcome. Whatever may have left a caller without help is "missed", so that dispatchers call
+// back.
+func (c Call) result() string {
+	callerIsDispatcher := c.From.Unit == c.ByUnit
+	noLinkForOurCaller := c.Cause == NoWay && c.From.Site == 0
+	switch {
+	case c.brokeOff() && !callerIsDispatcher:
+		return "missed"
+	case !c.Answered.IsZero():
+		return "answered"
+	case c.turnedAway():
+		return "missed"
+	case c.Cause == BusyHere:
+		return "busy"
+	case c.Cause == Failed || c.Cause == NotFound || c.Cause == Overloaded || noLinkForOurCaller:
+		return "failed"
+	case c.Cause == Refused || c.Cause == NotAllowed:
+		return "refused"
+	}
+	return "missed"
+}
+
+// brokeOff reports whether a call is ending before its caller may have finished: on hold, without its console, or with
+// its node or link. It needs the status that the call had before it ended.
 func (c Call) brokeOff() bool {
 	forDispatchers := c.From.Trunk != "" || c.Position != 0
 	lost := c.Status == StatusAnswered && (c.Cause == NodeLost || c.Cause == NoWay) && forDispatchers
-	return c.Status == StatusHeld || c.unheard || lost
+	return c.Status == StatusHeld || c.consoleGone || lost
 }
 
 // liveCall is a call with everything that serves it. The switchboard's lock guards it.
 type liveCall struct {
 	Call
+
+	// Who takes part.
 	calling, called *party         // the caller's line, and the line that was called, if any
 	ringing         []*party       // other lines that ring for it, such as the duty phone's
-	timer           *time.Timer    // the current phase's timeout, such as for an unanswered call
-	consoleCheck    *time.Timer    // checks whether the console that serves it is still there
-	greetingTimer   *time.Timer    // answers the line of a waiting caller
-	class           string         // the class of service whose limit it counts against
-	emergency       *emergencyCall // for a call to an emergency number
-	returnTo        fusion.Number  // the position that it returns to if nobody takes a transfer
-	referrer        *party         // the telephone that transferred it, until somebody takes the call
-	// recall is the referrer's number after it has hung up. It is called back if nobody takes the call.
-	recall       fusion.Number
-	forwardCount int  // how often telephones have forwarded it
-	personal     bool // an answer counts as the called person's, so no colleague is rung instead
+	robot           Robot          // serves the call instead of a console, or nil
+	voicemail       *voicemailSeat // nil unless the caller is leaving a message
+
+	// What it is for, which decides whether it gets the last free line of a trunk.
+	emergency *emergencyCall // for a call to an emergency number
+	test      bool           // its robot only tests the line
+	rollCall  bool           // it calls somebody for a roll-call
+	invited   bool           // it brings somebody into a conference
+	class     string         // the class of service whose limit it counts against
+	personal  bool           // an answer counts as the called person's, so no colleague is rung instead
+	pickup    bool           // it only serves to pick up another call; watchers aren't told of it
+
 	// phase increases whenever the call is rerouted. Background work of an earlier phase drops its result.
-	phase        int
-	failedChecks int  // how often in a row consoleCheck found no console
-	hadConsole   bool // a console page served it at first, rather than a program
-	adopting     bool // its line is being taken over from a node that is gone
-	pickup       bool // the call only serves to pick up another one; watchers aren't told of it
+	phase         int
+	timer         *time.Timer // the current phase's timeout, such as for an unanswered call
+	greetingTimer *time.Timer // answers the line of a waiting caller
 
-	adopted bool  // it was taken over from a node that is gone
-	robot   Robot // serves the call instead of a console, or nil
+	// The console that serves it.
+	hadConsole   bool        // a console served it at first, rather than a program
+	consoleCheck *time.Timer // checks whether that is still there
+	failedChecks int         // how often in a row it wasn't
 
-	voicemail *voicemailSeat // nil unless the caller is leaving a message
+	// Transfers and forwarding.
+	returnTo     fusion.Number // the position that it returns to if nobody takes a transfer
+	referrer     *party        // the telephone that transferred it, until somebody takes the call
+	recall       fusion.Number // the referrer's number after it has hung up; it is called back if nobody takes the call
+	forwardCount int           // how often telephones have forwarded it
 
+	// Dialling out.
 	trunk       string   // by which it was last dialled
 	foundNoLine bool     // that trunk was full
 	dialling    []string // the trunks of the lines that Dial hasn't returned yet
 
-	test, rollCall, invited bool // see purpose
+	// Taking its line over from a node that is gone.
+	adopting bool // that is under way
+	adopted  bool // that is done
 }
 
 // party is one telephone line of a call.

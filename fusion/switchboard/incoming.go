@@ -613,6 +613,6 @@ func (s *Switchboard) handleLineEnded(p *party, cause Cause) {
 		c.Answered = time.Time{}
 	}
 	// If the dispatcher's page had gone, the caller may not have been heard; the call's log entry shows that.
-	c.unheard = s.lacksConsole(c)
+	c.consoleGone = s.lacksConsole(c)
 	s.finish(c, cause)
 }

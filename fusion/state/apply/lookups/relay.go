@@ -15,8 +15,13 @@ import (
 )
 
 // A lookup's question goes down the tree level by level. Each site searches its own address book, passes the
-// question on, and collects the answers from below for the site that asked it. In a HeldLookup, Pending has the
-// sites that haven't answered, and Untold those whose answers haven't been passed up yet.
+// question on, and collects the answers from below for the site that asked it. It keeps three records:
+//
+//   - state.LookupOwner says who asked and when, which limits the rate of lookups.
+//   - state.HeldLookup collects the answers. Pending has the sites that haven't answered, and Untold those whose
+//     answers haven't been passed up yet.
+//   - openLookup says which sites were asked by which way, so that they can be asked again by another. It goes when
+//     all have answered.
 
 type lookupQuestion struct {
 	ID    fusion.ID   `cbor:"1,keyasint"`
@@ -41,7 +46,8 @@ func takeLookupQuestion(c *apply.Change, q lookupQuestion, o *op.Op, _ uint64) e
 		return err
 	}
 	h, known := kv.Get[state.HeldLookup](c, state.LookupKey(q.ID))
-	if known && (h.Questions >= maxLookupQuestions || !kv.Has(c, q.ownerKey())) {
+	answeredOftenEnough, ofAnotherAsker := h.Questions >= maxLookupQuestions, !kv.Has(c, q.ownerKey())
+	if known && (answeredOftenEnough || ofAnotherAsker) {
 		return nil
 	}
 	self := c.Self().Number
@@ -101,15 +107,17 @@ func takeLookupAnswer(c *apply.Change, x state.LookupAnswer, o *op.Op, _ uint64)
 // addLookupAnswer saves a lookup with another answer. People are passed on at once; empty answers wait for those
 // of the other sites that can be reached.
 func addLookupAnswer(c *apply.Change, h state.HeldLookup, x state.LookupAnswer) {
-	if h.Add(x); h.Pending.Empty() {
+	h.Add(x)
+	if h.Pending.Empty() {
 		c.Delete(openLookupsKey().ID(h.ID))
 	}
-	switch since := state.UntoldLookupsKey().ID(h.ID); {
-	case h.AnswerTo == 0 || h.Untold.Empty():
-	case len(h.People) > 0 || h.Pending.And(state.RoutesOf(c).Reachable).Empty():
-		tellLookupAnswers(c, &h)
-	case !kv.Has(c, since):
-		c.Save(since, c.At())
+	if h.AnswerTo != 0 && !h.Untold.Empty() {
+		untoldSinceKey := state.UntoldLookupsKey().ID(h.ID)
+		if len(h.People) > 0 || h.Pending.And(state.RoutesOf(c).Reachable).Empty() {
+			tellLookupAnswers(c, &h)
+		} else if !kv.Has(c, untoldSinceKey) {
+			c.Save(untoldSinceKey, c.At())
+		}
 	}
 	c.Save(state.LookupKey(h.ID), h)
 }
@@ -121,6 +129,7 @@ func tellLookupAnswers(c *apply.Change, h *state.HeldLookup) {
 	c.Delete(state.UntoldLookupsKey().ID(h.ID))
 }
 
+// tellDueLookups passes up the empty answers that have waited long enough for the others.
 func tellDueLookups(c *apply.Change) {
 	continueReasking(c)
 	for _, id := range state.DueLookups(c, c.At()) {
@@ -137,8 +146,8 @@ type openLookup struct {
 	Given    map[fusion.Site]tree.Set `cbor:"2,keyasint,omitempty"` // the sites that each receiver is to ask
 }
 
-// passLookup notes who has asked a question, and sends it on. It doesn't use a circular, because a circular's
-// acknowledgement could overtake the answer.
+// passLookup notes who has asked a question, and sends it on. It goes as a plain op, because the acknowledgement of a
+// circular (an op to all sites below) could overtake the answer.
 func passLookup(c *apply.Change, q lookupQuestion) {
 	if !kv.Has(c, q.ownerKey()) {
 		c.Save(q.ownerKey(), state.LookupOwner{By: q.By, Came: c.At()})
@@ -154,7 +163,7 @@ func lookupReceivers(c *apply.Change, sites tree.Set) map[fusion.Site]tree.Set {
 	self, province, reachable := c.Self().Number, state.TreeOf(c), state.RoutesOf(c).Reachable
 	receivers := make(map[fusion.Site]tree.Set)
 	for site := range province.Subtree(self, sites.And(province.Members)).Minus(tree.SetOf(self)).All() {
-		highest := site
+		highest := site // on the way up to us, the highest site that can be reached; if none can, the highest of all
 		for s := site; s != self; s = province.Parents.Get(s) {
 			if province.Members.Has(s) && (reachable.Has(s) || !reachable.Has(highest)) {
 				highest = s
@@ -165,6 +174,7 @@ func lookupReceivers(c *apply.Change, sites tree.Set) map[fusion.Site]tree.Set {
 	return receivers
 }
 
+// askSites sends the question for some sites, and notes by which receiver each is now asked.
 func askSites(c *apply.Change, x openLookup, sites tree.Set) {
 	var to tree.Set
 	given := lookupReceivers(c, sites)
@@ -172,7 +182,8 @@ func askSites(c *apply.Change, x openLookup, sites tree.Set) {
 		to.Add(receiver)
 	}
 	for receiver, before := range x.Given {
-		given[receiver] = given[receiver].Or(before.Minus(sites))
+		notAskedAgain := before.Minus(sites)
+		given[receiver] = given[receiver].Or(notAskedAgain)
 	}
 	x.Question.For, x.Given = sites, given
 	c.Save(openLookupsKey().ID(x.Question.ID), x)
@@ -186,6 +197,7 @@ func rerouteLookups(c *apply.Change) {
 	}
 }
 
+// continueReasking repeats as many of those questions as the command has room for.
 func continueReasking(c *apply.Change) {
 	if !kv.Has(c, state.ReaskingKey()) {
 		return
