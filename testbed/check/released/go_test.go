@@ -133,7 +133,10 @@ func (s surface) tuple(t *types.Tuple) string {
 }
 
 // releasedAs lists the types that have moved. Their released names are aliases, so users' programs still compile.
-var releasedAs = map[string]string{"fusion/state/matter.Kind": "fusion/duty/queue.Kind"}
+var releasedAs = map[string]string{
+	"fusion/state/matter.Kind":     "fusion/duty/queue.Kind",
+	"encoding/json/jsontext.Value": "encoding/json.RawMessage",
+}
 
 func (s surface) named(t *types.Named) string {
 	p := t.Obj().Pkg()
