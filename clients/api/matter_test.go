@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/guantong-net/guantong/clients/internal/apitest"
 	"github.com/guantong-net/guantong/clients/sdk"
@@ -80,6 +81,17 @@ func TestAPleaIsTakenAndEndedBeforeAndAfterAnUpgradeIsConfirmed(t *testing.T) {
 			t.Errorf("version %d: the plea is %+v", version, m)
 		}
 	}
+}
+
+func TestAnEndSparesALaterSOSBeforeAnUpgradeIsConfirmed(t *testing.T) {
+	d := newDutyDesk(t, state.PreviousVersion)
+	press := state.Alert{Unit: aliceUnit, Device: "phone 1", Raised: state.MillisOf(time.Now().Add(-time.Minute))}
+	d.Do(command.AlertRaise, press)
+	d.do("take", d.wantOne(matter.Waiting, ""), "", 200, "")
+	seen := d.wantOne(matter.Taken, "dora")
+	press.Raised, press.Text = state.MillisOf(time.Now()), "水又来了"
+	d.Do(command.AlertRaise, press)
+	d.do("end", seen, `,"result":"已救出"`, 409, "matter_changed")
 }
 
 func TestConfirmingAnUpgradeStoresTheMattersOfAllThatWaits(t *testing.T) {

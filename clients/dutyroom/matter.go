@@ -115,20 +115,21 @@ func (ms *Matters) Take(
 	return ms.after(ctx, by, m, errors.Join(err, ms.takeParts(ctx, by, request, m.Parts, news)))
 }
 
-// takeParts takes each part by its own command, so that its sender is told as usual.
+// takeParts takes each part by its own command, so that its sender is told as usual. One that fails doesn't keep the
+// others waiting.
 func (ms *Matters) takeParts(
 	ctx context.Context, by *dispatch.Actor, request fusion.ID, parts []matter.Part, news int,
-) error {
+) (failed error) {
 	for _, p := range parts {
 		if p.N > news || !p.Unread {
 			continue
 		}
 		err := ms.takePart(ctx, by, request.Derive(p.ID.String()), p)
 		if fault := fusion.FaultOf(err); err != nil && fault != fusion.Conflict && fault != fusion.NotFound {
-			return err // those two mean that the part has changed meanwhile
+			failed = cmp.Or(failed, err) // those two mean that the part has changed meanwhile
 		}
 	}
-	return nil
+	return failed
 }
 
 func (ms *Matters) takePart(ctx context.Context, by *dispatch.Actor, id fusion.ID, p matter.Part) (err error) {

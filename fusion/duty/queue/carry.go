@@ -141,7 +141,7 @@ func (x *round) untakenUnread(about fusion.ID) []QueuePart {
 func (x *round) endCarriers() {
 	waiting, inHand := map[fusion.ID]bool{}, map[fusion.ID]bool{}
 	for _, p := range x.parts {
-		if p.Kind.RisksLife() && !p.Over && !p.repeats {
+		if p.Kind.RisksLife() && !p.Over && !p.ownCarrier {
 			inHand[p.about] = true
 		}
 		if p.carried {

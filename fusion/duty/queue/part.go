@@ -57,14 +57,15 @@ type QueuePart struct {
 	Unread bool      `json:"unread,omitempty"` // it belongs to a matter, and no dispatcher of this site has seen it
 	Over   bool      `json:"over,omitempty"`   // it needs no more than reading
 
-	about     fusion.ID   // parts about the same are one item
-	mark      fusion.ID   // its name in state.Carrying; zero if it doesn't climb
-	repeats   bool        // it is a carrier of this site
-	carried   bool        // a carrier has had it
-	carriedIn fusion.ID   // what that carrier is about
-	unmarked  bool        // it was sent during an exercise, but counts as real
-	site      fusion.Site // that it has come from; 0: this one, or outside
-	summary   string      // what a carrier says of it, if that is more than Words
+	about      fusion.ID   // parts about the same are one item
+	mark       fusion.ID   // its name in state.Carrying; zero if it doesn't climb
+	ownCarrier bool        // it is a carrier of this site
+	repeats    bool        // and adds nothing to the other parts
+	carried    bool        // a carrier has had it
+	carriedIn  fusion.ID   // what that carrier is about
+	unmarked   bool        // it was sent during an exercise, but counts as real
+	site       fusion.Site // that it has come from; 0: this one, or outside
+	summary    string      // what a carrier says of it, if that is more than Words
 }
 
 // Site returns the site that a part has come from. It is 0 for one from outside.

@@ -24,7 +24,8 @@ func (r *reader) partsOf(m matter.Matter) (parts []QueuePart) {
 	for _, x := range m.Parts {
 		p := QueuePart{Kind: x.Kind, Object: string(x.Object), Key: x.ID.String(), Since: x.Since, Unit: x.Unit,
 			Who: r.nameOf(x.Unit), Incident: m.Incident, Exercise: m.Exercise, TakenBy: x.TakenBy, Carrier: x.Carrier,
-			Matter: m.ID, News: m.News, Unread: x.Unread, Over: x.Over, about: m.About, site: x.Unit.Site(), repeats: x.IsOwnCarrier()}
+			Matter: m.ID, News: m.News, Unread: x.Unread, Over: x.Over, about: m.About, site: x.Unit.Site(),
+			ownCarrier: x.IsOwnCarrier(), repeats: m.Repeats(x)}
 		switch {
 		case x.Object == matter.AlertObject:
 			r.describeAlert(&p, x.ID)
@@ -160,8 +161,9 @@ func (r *reader) describeCall(p *QueuePart, c state.CallRecord, summary string) 
 // emergencyCall marks a call that still rings as it will be marked when missed, so its carrier goes on if the caller
 // gives up.
 func (r *reader) emergencyCall(c state.CallRecord) QueuePart {
+	caller := matter.PersonBehind(r.source, c.From)
 	p := QueuePart{Kind: Plea, Object: CallObject, Key: c.ID.String(), Since: c.Start, Unit: c.From,
-		Exercise: c.Exercise, about: matter.AboutPerson(c.From, "", matter.CallObject, c.ID, c.Exercise)}
+		Exercise: c.Exercise, about: matter.AboutPerson(caller, "", matter.CallObject, c.ID, c.Exercise)}
 	r.describeCall(&p, c, "拨打 "+c.ToDigits+" 无人接听") // "nobody answers the call to …"
 	p.Lat, p.Lon = r.lastFix(c.From)
 	return r.withCarrier(p)

@@ -21,10 +21,11 @@ type Book struct {
 	site  state.Site
 	now   state.Millis
 
-	inMemory bool // nothing is stored, so there is no limit
-	behind   bool
-	loaded   map[fusion.ID]*Matter
-	changes  []*Change // one for each loaded matter, in the order of loading
+	inMemory      bool // nothing is stored, so there is no limit
+	beforeUpgrade bool // nothing was ever stored, so the matters are made anew at each reading
+	behind        bool
+	loaded        map[fusion.ID]*Matter
+	changes       []*Change // one for each loaded matter, in the order of loading
 }
 
 // Change is a matter before and after a command. Before is zero for a new one.
@@ -175,6 +176,14 @@ func (b *Book) End(m *Matter, r Result) {
 	}
 }
 
+// HasCallAfter reports whether the person has called for help after some time.
+func (b *Book) HasCallAfter(m *Matter, at state.Millis) bool {
+	return slices.ContainsFunc(m.Parts, func(p Part) bool {
+		a, _ := b.objectOf(p).(state.Alert)
+		return p.risksLife() && !p.Carrier && max(p.Since, a.Raised, a.Pressed) > at
+	})
+}
+
 // Told is what another site has done about a part that it has too.
 type Told struct {
 	TakenBy string
@@ -186,7 +195,7 @@ type Told struct {
 // Hear notes what another site tells of a part, if mayTell allows it. What nobody here has read stays until they have.
 func (b *Book) Hear(part fusion.ID, t Told, mayTell func(Part) bool) {
 	m, i := b.find(part)
-	if m == nil || !mayTell(m.Parts[i]) {
+	if m == nil || !mayTell(m.Parts[i]) || !b.speaksFor(m.Parts[i], m) {
 		return
 	}
 	if p := &m.Parts[i]; p.Object != AlertObject {

@@ -10,8 +10,8 @@ import (
 )
 
 // The book is behind if a command had no room for its matters, when an exercise ends, and when an upgrade is confirmed.
-// It then reads all that waits from the objects' own indexes, in as many commands as that takes. Meanwhile Current does
-// the same for readers.
+// It catches up by looking again at every alert, text, report, call and status that may need a dispatcher. If that takes
+// more than one command, a mark at behindKey makes the next one go on. Meanwhile Current does the same for readers.
 
 const (
 	// missedFor and callOffsFor say how far back catching up looks. Earlier releases forgot older ones.
@@ -25,7 +25,7 @@ const (
 // IsBehind reports whether the stored matters may lack something.
 func IsBehind(r kv.Source) bool { return kv.Has(r, behindKey()) }
 
-// FallBehind makes the book catch up when it is closed.
+// FallBehind makes Close catch up.
 func (b *Book) FallBehind() { b.behind = true }
 
 // HasRoom reports whether the command may change another matter.
@@ -40,6 +40,7 @@ func (b *Book) HasRoom() bool {
 	return b.store.Roomy() && octets < maxOctets
 }
 
+// catchUp brings as many matters up to date as the command has room for, and leaves the mark if any are left.
 func (b *Book) catchUp() {
 	b.behind = false
 	for _, object := range b.waitingObjects() {
@@ -47,25 +48,29 @@ func (b *Book) catchUp() {
 			b.store.Set(behindKey(), kv.Present)
 			return
 		}
-		before := len(b.changes)
+		loadedBefore := len(b.changes)
 		b.follow(object)
-		b.changes = append(b.changes[:before], slices.DeleteFunc(b.changes[before:], b.unloadIfSame)...)
+		b.unloadUnchanged(loadedBefore)
 	}
 	if IsBehind(b.store) {
 		b.store.Delete(behindKey())
 	}
 }
 
-// unloadIfSame keeps a matter that was only looked at from using up the command's room.
-func (b *Book) unloadIfSame(c *Change) bool {
-	same := reflect.DeepEqual(c.Before, c.After)
-	if same {
-		delete(b.loaded, c.After.ID)
+// unloadUnchanged forgets the matters from an index on that were only looked at, so that they use up no room.
+func (b *Book) unloadUnchanged(from int) {
+	kept := b.changes[:from]
+	for _, c := range b.changes[from:] {
+		if reflect.DeepEqual(c.Before, c.After) {
+			delete(b.loaded, c.After.ID)
+		} else {
+			kept = append(kept, c)
+		}
 	}
-	return same
+	b.changes = kept
 }
 
-// waitingObjects lists the objects that wait by their own indexes, and those of the open matters.
+// waitingObjects lists what may open a matter, and then the parts of the open matters, which may have ended.
 func (b *Book) waitingObjects() (all []any) {
 	for _, a := range state.OpenAlerts(b.store) {
 		all = append(all, a)
@@ -97,10 +102,14 @@ func asObjects[T any](list []T) (objects []any) {
 	return objects
 }
 
+// recentCallOffs lists the messages that have called off an order. Each is owed until every site has it.
 func (b *Book) recentCallOffs() (messages []state.Message) {
 	for order, err := range b.view.RollCallsIn(state.RollCallSpan{From: b.now - callOffsFor}) {
 		b.store.Fail(err)
-		for part := 0; order.CalledOff != 0; part++ {
+		if order.CalledOff == 0 {
+			continue
+		}
+		for part := 0; ; part++ {
 			m, there := kv.Get[state.Message](b.store, table.Message.OfID(state.CallOffID(order.ID, part)))
 			if !there {
 				break
@@ -135,8 +144,9 @@ func stored[T any](r kv.Source, k kv.Key) any {
 	return nil
 }
 
-// Current returns a view whose matters lack nothing, with some alerts that sound but aren't recorded. Until an upgrade
-// is confirmed the record must stay as the previous release keeps it, so all matters are then made here, in memory.
+// Current returns a view whose matters lack nothing. They include the unrecorded alerts, which already sound while
+// their commands are still on the way into the record. Until an upgrade is confirmed the record must stay as the
+// previous release keeps it, so all matters are then made here, in memory.
 func Current(v *state.View, now state.Millis, unrecorded []state.Alert) (*state.View, error) {
 	store := kv.NewOverlay(v.Reader())
 	behind := !state.IsUpgraded(store) || IsBehind(store)
@@ -144,7 +154,7 @@ func Current(v *state.View, now state.Millis, unrecorded []state.Alert) (*state.
 		return v, store.Failed()
 	}
 	b := NewBook(store, v.Of(store), now)
-	b.inMemory, b.behind = true, behind
+	b.inMemory, b.behind, b.beforeUpgrade = true, behind, !state.IsUpgraded(store)
 	for _, a := range unrecorded {
 		store.Save(table.Alert.OfID(a.ID), a)
 		b.follow(a)

@@ -24,11 +24,21 @@ type cause struct {
 	withdrawn    bool    // its sender has taken it back, which ends it unless somebody is seeing to it
 	superseded   bool    // another alert goes on in its place, or nothing is left of it
 	result       *Result // somebody has ended this alert
+	endedAtDesk  bool    // that was a dispatcher, and not a caller who undid a press
 	lastPress    state.Millis
 }
 
-func (x *cause) fromPerson(number string) {
-	x.about = AboutPerson(x.Unit, number, x.Object, x.ID, x.exercise)
+// aboutSender says whose matter a cause joins. number is the telephone number that it came from, if any.
+func (b *Book) aboutSender(x cause, number string) fusion.ID {
+	return AboutPerson(PersonBehind(b.store, x.Unit), number, x.Object, x.ID, x.exercise)
+}
+
+// PersonBehind returns a unit, or 0 if it is a gateway's, which stands for many people.
+func PersonBehind(r kv.Source, unit fusion.Number) fusion.Number {
+	if u, _ := kv.Get[state.Unit](r, table.Unit.Of(unit)); u.Kind == state.GatewayUnit {
+		return 0
+	}
+	return unit
 }
 
 // IsLocal reports whether a user is one of this site.
@@ -63,16 +73,18 @@ func (b *Book) causeOfAlert(a state.Alert) cause {
 	cleared := a.State == state.AlertCleared
 	x := cause{exercise: a.Exercise, lastPress: max(a.Raised, a.Pressed, a.Came), Part: Part{Kind: KindOfAlert(a),
 		Object: AlertObject, ID: a.ID, Unit: a.PersonInNeed(), Since: cmp.Or(a.First, a.Raised),
-		Unread: a.State == state.AlertRaised, TakenBy: cmp.Or(a.AckedBy, a.ClearedBy), Over: cleared,
+		Unread: a.State == state.AlertRaised, TakenBy: a.AckedBy, Over: cleared,
 		Carrier: a.Carries != "", Far: a.Carries != "" && a.Unit.Site() != b.site.Number, Version: int64(a.Presses)}}
-	sender, _ := kv.Get[state.Unit](b.store, table.Unit.Of(x.Unit))
-	switch {
+	if x.endedAtDesk = b.isEndedAtDesk(a); x.endedAtDesk {
+		x.TakenBy = cmp.Or(a.AckedBy, a.ClearedBy)
+	}
+	switch number := OutsideNumber(a); {
 	case x.Carrier:
 		x.about = cmp.Or(a.Matter(), a.ID) // see CarrierID
-	case sender.Kind == state.GatewayUnit: // it stands for many people
+	case number == "" && PersonBehind(b.store, x.Unit) != x.Unit: // one of a gateway's radios
 		x.about = About("device", x.Unit.String()+cmp.Or(a.Device, a.ID.String()), x.exercise)
 	default:
-		x.fromPerson(OutsideNumber(a))
+		x.about = b.aboutSender(x, number)
 	}
 	if x.Far && x.Kind == Casualties { // whatever the site below does, somebody here must learn of it
 		x.Unread, x.readInMatter = !IsLocal(a.AckedBy) && !IsLocal(a.ClearedBy), true
@@ -87,6 +99,19 @@ func (b *Book) causeOfAlert(a state.Alert) cause {
 	return x
 }
 
+// isEndedAtDesk reports whether a dispatcher has cleared an alert. Another site's roles aren't known here, but a caller
+// can undo only their own press, and only while nobody has taken it.
+func (b *Book) isEndedAtDesk(a state.Alert) bool {
+	if a.State != state.AlertCleared || isSystem(a.ClearedBy) {
+		return false
+	}
+	if !IsLocal(a.ClearedBy) {
+		return a.AckedBy != "" || a.Carries != ""
+	}
+	user, _ := kv.Get[state.User](b.store, table.User.Named(a.ClearedBy))
+	return user.Dispatches()
+}
+
 // causeOfText is for a message that waits for a dispatcher, or did.
 func (b *Book) causeOfText(m state.Message) cause {
 	came, _ := kv.Get[state.Millis](b.store, state.MessageCameKey(m.ID))
@@ -98,12 +123,12 @@ func (b *Book) causeOfText(m state.Message) cause {
 	number := ""
 	if m.Outside != nil {
 		x.Version = int64(m.Outside.Texts)
-		if m.From != 0 || m.Outside.Texts <= 1 { // otherwise the number is only the first stranger's
+		if PersonBehind(b.store, m.From) != 0 || m.Outside.Texts <= 1 { // otherwise the number is only the first stranger's
 			number = m.Outside.Number
 		}
 	}
 	b.checkExercise(&x, m.From.Site())
-	x.fromPerson(number)
+	x.about = b.aboutSender(x, number)
 	if home, i := b.find(m.ID); home != nil && home.State != Ended && !home.Incident.IsZero() && !home.Parts[i].Carrier {
 		x.announces(home.Incident, home.Exercise)
 	}
@@ -136,7 +161,7 @@ func (b *Book) causeOfCall(c state.CallRecord) cause {
 	x := cause{exercise: c.Exercise, readInMatter: true, Part: Part{Kind: MissedCall, Object: CallObject, ID: c.ID,
 		Unit: c.From, Since: c.Start, Unread: waits, Over: !waits}}
 	b.checkExercise(&x, c.From.Site())
-	x.fromPerson("")
+	x.about = b.aboutSender(x, "")
 	return x
 }
 
@@ -150,10 +175,10 @@ func (b *Book) cameIn(c state.CallRecord) bool {
 	return c.Outside || c.Position != 0
 }
 
-func causeOfStatus(s state.PersonStatus) cause {
+func (b *Book) causeOfStatus(s state.PersonStatus) cause {
 	x := cause{withdrawn: s.Activity != state.NeedsSupport, Part: Part{Kind: Support, Object: UnitObject,
 		ID: SupportID(s.Unit), Unit: s.Unit, Since: s.At, Unread: s.AwaitsSupport(), TakenBy: s.HandledBy}}
-	x.fromPerson("")
+	x.about = b.aboutSender(x, "")
 	return x
 }
 

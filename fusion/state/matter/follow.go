@@ -51,7 +51,7 @@ func (b *Book) follow(object any) {
 			b.note(b.causeOfCall(x))
 		}
 	case state.PersonStatus:
-		b.note(causeOfStatus(x))
+		b.note(b.causeOfStatus(x))
 	case state.Carriage:
 		if m, there := kv.Get[state.Message](b.store, table.Message.OfID(x.Message)); there && !m.CallsOff.IsZero() {
 			b.followMessage(m)
@@ -153,6 +153,9 @@ func (b *Book) join(x cause) {
 	if x.risksLife() && !x.IsOwnCarrier() {
 		m.Safe = 0
 	}
+	if b.beforeUpgrade && !x.IsOwnCarrier() { // a count would start anew at each reading, but the time only grows
+		m.News = max(m.News, int(max(x.Since, x.lastPress)))
+	}
 	b.add(m, x.Part)
 	m.noteReal(x)
 	b.noteOutcome(m, x, m.TakenBy == "")
@@ -192,6 +195,9 @@ const SameMoment = state.Millis(3000)
 
 // noteOutcome passes the taking or the end of a part on to its matter. mayTake says that the matter was waiting for it.
 func (b *Book) noteOutcome(m *Matter, x cause, mayTake bool) {
+	if !IsLocal(x.TakenBy) && !b.speaksFor(x.Part, m) {
+		return
+	}
 	if x.TakenBy != "" && mayTake {
 		b.Hand(m, x.TakenBy)
 	}
@@ -199,8 +205,7 @@ func (b *Book) noteOutcome(m *Matter, x cause, mayTake bool) {
 		return
 	}
 	m.AddResult(*x.result)
-	user, _ := kv.Get[state.User](b.store, table.User.Named(x.result.By))
-	if IsLocal(x.result.By) && !user.Dispatches() {
+	if !x.endedAtDesk {
 		return // the caller has undone one press
 	}
 	// The end of an alert is that of its whole matter, apart from other alerts and from what has come since.
@@ -209,6 +214,15 @@ func (b *Book) noteOutcome(m *Matter, x cause, mayTake bool) {
 			m.Parts[i].Over = true
 		}
 	}
+}
+
+// speaksFor reports whether what another site does about a part counts for its whole matter. A carrier from below
+// doesn't speak for somebody who belongs elsewhere, and may have asked this site for more.
+func (b *Book) speaksFor(p Part, m *Matter) bool {
+	if !p.Far || m.Unit == 0 || m.Unit.Site() == p.Unit.Site() {
+		return true
+	}
+	return state.TreeOf(b.store).Within(m.Unit.Site(), p.Unit.Site())
 }
 
 // lose notes that a part's object is deleted. If a life was at risk, a person still has to end the matter.

@@ -26,7 +26,7 @@ type Matter struct {
 	Safe     state.Millis  `json:"safe,omitempty"`     // when the caller said that they are safe
 	Ended    state.Millis  `json:"ended,omitempty"`    // when it ended
 	Results  []Result      `json:"results,omitempty"`  // what each of those who ended it has written
-	// News counts what has come: parts, further presses and further texts. Give it when you take or end the matter, so
+	// News grows with what comes: parts, further presses and further texts. Give it when you take or end the matter, so
 	// that nothing is dealt with unseen.
 	News  int    `json:"news"`
 	Parts []Part `json:"parts"` // in the order in which they came
@@ -88,14 +88,21 @@ func (p Part) IsOwed() bool { return !p.Over || (p.Unread && p.Kind != Said) }
 // Sounds reports whether the part is an alert that nobody has taken.
 func (p Part) Sounds() bool { return p.Object == AlertObject && !p.Over && p.TakenBy == "" }
 
-// IsOwnCarrier reports whether the part only repeats others of this site.
+// IsOwnCarrier reports whether this site has raised the part for something that nobody came for.
 func (p Part) IsOwnCarrier() bool { return p.Carrier && !p.Far }
 
 func (p Part) risksLife() bool { return p.Kind.RisksLife() }
 
-// Shown lists the parts that say something. This site's own carrier does only when it is alone.
+// Repeats reports whether a part is a carrier of this site that adds nothing to the others. That of an emergency call
+// does, since no other part says that a life is at risk.
+func (m Matter) Repeats(p Part) bool {
+	isGrave := func(q Part) bool { return q.risksLife() && !q.IsOwnCarrier() }
+	return p.IsOwnCarrier() && (!p.risksLife() || slices.ContainsFunc(m.Parts, isGrave))
+}
+
+// Shown lists the parts that say something, or all if none does.
 func (m Matter) Shown() []Part {
-	if others := slices.DeleteFunc(slices.Clone(m.Parts), Part.IsOwnCarrier); len(others) > 0 {
+	if others := slices.DeleteFunc(slices.Clone(m.Parts), m.Repeats); len(others) > 0 {
 		return others
 	}
 	return m.Parts

@@ -100,8 +100,9 @@ var inChinese = map[matter.Kind]string{
 }
 
 // saySafe leaves the decision to a dispatcher, since a caller may be mistaken or confused.
-func saySafe(c *apply.Change, _ *matter.Book, m *matter.Matter, _ matter.Deed) error {
-	if m.State != matter.Ended && m.Safe == 0 {
+func saySafe(c *apply.Change, b *matter.Book, m *matter.Matter, _ matter.Deed) error {
+	isOutdated := c.IsHandedIn() && b.HasCallAfter(m, c.At()) // it has waited at a node without a quorum
+	if m.State != matter.Ended && m.Safe == 0 && !isOutdated {
 		m.Safe = c.At()
 	}
 	return nil

@@ -113,7 +113,8 @@ func handOver(c *apply.Change, b *matter.Book, h state.Handover) {
 
 // keepSecondResult is for a dispatcher who clears an alert that somebody else has just cleared.
 func keepSecondResult(c *apply.Change, x state.AlertChange) {
-	if !keepsMatters(c) || x.Result == "" || state.CheckText(x.Result) != nil {
+	author, _ := kv.Get[state.User](c, table.User.Named(c.Cmd.By))
+	if !keepsMatters(c) || !author.Dispatches() || x.Result == "" || state.CheckText(x.Result) != nil {
 		return
 	}
 	b := bookOf(c)

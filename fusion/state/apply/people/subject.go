@@ -39,7 +39,7 @@ func PersonStatusSubject() apply.Subject {
 				Run: setPersonStatus, Class: apply.Holdable,
 			},
 			command.SupportHandle: apply.OnCommand[state.SupportHandling]{
-				Run: handleSupport, Class: apply.Holdable,
+				Run: handleSupport, Class: apply.Holdable, Reserve: apply.AlertReserveUse,
 			},
 		},
 		Events: apply.Events{"person_status": apply.EventOf[state.PersonStatus]},

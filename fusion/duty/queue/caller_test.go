@@ -1,0 +1,107 @@
+package queue_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/duty/queue"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/matter"
+)
+
+// addCaller adds a person with the account "cunmin", who is no dispatcher.
+func (d *desk) addCaller() fusion.Number {
+	unit := d.addPerson(1)
+	d.Do(command.UserSet, state.UserChange{User: state.User{Name: "cunmin", Unit: unit},
+		Secret: &state.UserSecret{Name: "cunmin", Password: "$argon2id$1"}})
+	return unit
+}
+
+func TestACallerWhoUndoesAPressNeitherTakesNorEndsTheirPlea(t *testing.T) {
+	c := newCounty(t)
+	c.shareGroup()
+	d, caller := c.below, c.below.addCaller()
+	d.writeToGroup(caller, "三人被困，请求救援")
+	sos := d.Do(command.AlertRaise, state.Alert{Unit: caller, Group: liaison})
+	c.run(5 * time.Second)
+	c.wantMatter(c.above, queue.SOS, "")
+	d.as("cunmin", command.AlertClear, state.AlertChange{ID: sos})
+	c.run(5 * time.Second)
+	for _, d := range []*desk{c.below, c.above} {
+		if x := c.wantMatter(d, queue.Plea, ""); x.State != matter.Waiting || x.Lead.Over {
+			t.Errorf("site %d has %+v", d.Number, x)
+		}
+	}
+}
+
+func TestACallerWritesNoResultsByClearingAgain(t *testing.T) {
+	c := newCounty(t)
+	d := c.below
+	sos := d.Do(command.AlertRaise, state.Alert{Unit: d.addCaller()})
+	for i := range 3 {
+		d.as("cunmin", command.AlertClear, state.AlertChange{ID: sos, Result: fmt.Sprint("误按", i)})
+	}
+	if got := d.resultsOf(sos); len(got) != 1 {
+		t.Errorf("the results are %q", got)
+	}
+}
+
+func TestStrangersBehindOneGatewayHaveAMatterEach(t *testing.T) {
+	c := newCounty(t)
+	d, gateway := c.below, fusion.NewNumber(2, 700)
+	d.Do(command.UnitSet, state.Unit{Number: gateway, Name: "短信网关", Kind: state.GatewayUnit})
+	for _, number := range []string{"13900000001", "13900000002"} {
+		d.Do(command.MessagePost, state.Message{From: gateway, To: []fusion.Number{d.position()}, Text: "救命",
+			Outside: &state.Outside{Number: number}})
+	}
+	d.Do(command.AlertRaise, state.Alert{Unit: gateway, Device: state.OutsideText + "13900000001"})
+	d.write(gateway, "电台 7：有人被困")
+	d.write(gateway, "电台 8：有人被困")
+	if items := c.items(d); len(items) != 4 || items[0].Counts[queue.Plea] != 1 {
+		t.Errorf("the queue is %+v", items)
+	}
+}
+
+func TestAnEmergencyCallLeadsTheMatterOfAnUnreadText(t *testing.T) {
+	c := newCounty(t)
+	caller := c.below.addPerson(1)
+	c.below.write(caller, "我不走")
+	c.waitOn119(state.CallRecord{From: caller})
+	c.wantMatter(c.below, queue.Plea, "")
+}
+
+func TestASiteBelowDoesNotEndTheMatterOfSomebodyFromAbove(t *testing.T) {
+	c := newCounty(t)
+	caller := c.above.addPerson(1)
+	first := c.above.write(caller, "救命")
+	c.above.read(first)
+	plea := c.above.Do(command.MessagePost, state.Message{From: caller, To: []fusion.Number{fusion.NewNumber(2, 0)},
+		Text: "三人被困，请求救援"})
+	c.run(2 * time.Minute)
+	c.below.read(plea)
+	c.below.end(c.wantMatter(c.below, queue.Plea, "zhiban"), "不在本镇")
+	c.run(5 * time.Second)
+	m := must(matter.Find(c.above.State(), first))
+	if m.Parts[0].Over || m.TakenBy != "zhiban" || !slices.ContainsFunc(m.Parts, func(p matter.Part) bool { return p.Far }) {
+		t.Errorf("the county has %+v", m)
+	}
+}
+
+func TestSafetyThatWaitedWithoutAQuorumDoesNotCoverALaterPress(t *testing.T) {
+	c := newCounty(t)
+	d, press := c.below, state.Alert{Unit: c.below.addPerson(1), Device: "phone 1"}
+	sos := d.Do(command.AlertRaise, press)
+	node, reunite := d.Part()
+	node.Do(command.MatterSafe, matter.Deed{Matter: sos})
+	c.run(20 * time.Second)
+	press.Text = "水又来了"
+	d.Do(command.AlertRaise, press)
+	reunite()
+	if x := c.wantMatter(d, queue.SOS, ""); x.Safe != 0 {
+		t.Errorf("the desk has %+v", x)
+	}
+}
