@@ -38,6 +38,18 @@ func TestACallerWhoUndoesAPressNeitherTakesNorEndsTheirPlea(t *testing.T) {
 	}
 }
 
+func TestAPleaAfterTheEndOfAnSOSWaitsAnew(t *testing.T) {
+	c := newCounty(t)
+	d, caller := c.below, c.below.addPerson(1)
+	d.write(caller, "有人被困") // nobody reads it, so the matter outlives the SOS
+	d.Do(command.AlertClear, state.AlertChange{ID: d.Do(command.AlertRaise, state.Alert{Unit: caller}), Result: "误报"})
+	c.run(10 * time.Second)
+	d.write(caller, "救命")
+	if x := c.wantMatter(d, queue.Plea, ""); x.State != matter.Waiting {
+		t.Errorf("the matter is %+v", x)
+	}
+}
+
 func TestACallerWritesNoResultsByClearingAgain(t *testing.T) {
 	c := newCounty(t)
 	d := c.below

@@ -153,6 +153,10 @@ func (b *Book) join(x cause) {
 	if x.risksLife() && !x.IsOwnCarrier() {
 		m.Safe = 0
 	}
+	inDanger := slices.ContainsFunc(m.Parts, func(p Part) bool { return p.risksLife() && !p.Over })
+	if x.risksLife() && x.Object != AlertObject && !inDanger { // whoever had the matter knows of no danger
+		m.TakenBy, m.TakenAt, m.Position, m.Passed = "", 0, 0, false
+	}
 	if b.beforeUpgrade && !x.IsOwnCarrier() { // a count would start anew at each reading, but the time only grows
 		m.News = max(m.News, int(max(x.Since, x.lastPress)))
 	}
