@@ -95,7 +95,8 @@ func TestEveryRouteNeedsALogin(t *testing.T) {
 			for token, a := range map[string]*peer.API{"none": client, "a wrong one": wrong} {
 				_, err := a.Raw(t.Context(), strings.ToUpper(method), at, http.Header{"Content-Type": {"application/json"}}, bytes.NewReader(nil))
 				status, code := 401, "login"
-				forScreen := strings.HasPrefix(path, "/api/v1/situation") && !strings.Contains(path, "/links")
+				forScreen := strings.HasPrefix(path, "/api/v1/situation") && !strings.Contains(path, "/links") &&
+					path != "/api/v1/situation/table" // a dispatcher prints it
 				if forScreen { // needs a link instead of a login
 					status, code = 403, "link_unknown"
 				}

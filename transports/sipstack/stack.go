@@ -60,12 +60,12 @@ func Attach(ua *sipgo.UserAgent, c *net.UDPConn) {
 func AsBuilt(*sipgo.Client, *sip.Request) error { return nil }
 
 // stackLog keeps the stack's log entries out of our log, since they quote messages. It counts those about
-// malformed messages.
+// malformed messages, which the stack logs at debug level.
 type stackLog struct{ malformed *atomic.Uint64 }
 
-func (l stackLog) Enabled(_ context.Context, level slog.Level) bool { return level >= slog.LevelError }
-func (l stackLog) WithAttrs([]slog.Attr) slog.Handler               { return l }
-func (l stackLog) WithGroup(string) slog.Handler                    { return l }
+func (l stackLog) Enabled(context.Context, slog.Level) bool { return true }
+func (l stackLog) WithAttrs([]slog.Attr) slog.Handler       { return l }
+func (l stackLog) WithGroup(string) slog.Handler            { return l }
 func (l stackLog) Handle(_ context.Context, r slog.Record) error {
 	if r.Message == "failed to parse" {
 		l.malformed.Add(1)
