@@ -138,13 +138,18 @@ func (ms *Matters) takePart(ctx context.Context, by *dispatch.Actor, id fusion.I
 		_, err = ms.Alerts.Take(ctx, by, id, state.AlertChange{ID: p.ID})
 	case p.Object == matter.ReportObject:
 		err = ms.Commit.Propose(ctx, by, id, command.ReportReceive, state.ReportReceiving{ID: p.ID})
-	case p.Kind == matter.Plea || p.Kind == matter.Text:
+	case p.Kind == matter.Plea || p.Kind == matter.Text || ms.isForDutyRoom(p):
 		err = ms.Receipts.ReadAtDesk(ctx, by, id, p.ID)
 	case p.Kind == matter.Support:
 		status, _ := state.Find(ms.Commit.Record, (*state.View).PersonStatus, p.Unit)
 		err = ms.Commit.Propose(ctx, by, id, command.SupportHandle, state.SupportHandling{Unit: p.Unit, At: status.At})
 	}
 	return err
+}
+
+func (ms *Matters) isForDutyRoom(p matter.Part) bool {
+	m, _ := state.Find(ms.Commit.Record, (*state.View).Message, p.ID)
+	return m.DutyRoom
 }
 
 // after returns a matter as a deed has left it. One that needed only reading is gone then.

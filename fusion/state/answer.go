@@ -166,6 +166,12 @@ func (a Alert) PersonInNeed() fusion.Number {
 	return a.Unit
 }
 
+// IsFollowedBy reports whether a message has further words of the person who raised an SOS.
+func (a Alert) IsFollowedBy(m Message) bool {
+	return a.Carries == "" && !a.OfZone() && a.PersonInNeed() == m.From && m.At >= cmp.Or(a.First, a.Raised) &&
+		(a.Exercise == "" || a.Exercise == m.Exercise)
+}
+
 // AnswerRow repeats a recipient's answers, so that a sum needn't read the people who have none.
 type AnswerRow struct {
 	Division warning.Division `cbor:"1,keyasint,omitempty"`

@@ -117,3 +117,74 @@ func TestSafetyThatWaitedWithoutAQuorumDoesNotCoverALaterPress(t *testing.T) {
 		t.Errorf("the desk has %+v", x)
 	}
 }
+
+// tell writes to the duty room, as a phone does.
+func (d *desk) tell(from fusion.Number, text string) fusion.ID {
+	return d.Do(command.MessagePost, state.Message{From: from, To: []fusion.Number{state.DutyRoom(from)}, DutyRoom: true,
+		Text: text})
+}
+
+func wordsOf(x queue.QueueItem) (words []string) {
+	for _, p := range x.Parts {
+		if p.Object == queue.MessageObject {
+			words = append(words, p.Words)
+		}
+	}
+	return slices.Sorted(slices.Values(words))
+}
+
+func TestACallersWordsFollowTheirSOSToTheSiteThatTakesIt(t *testing.T) {
+	c := newCounty(t)
+	d, caller := c.below, c.below.addPerson(1)
+	sos := d.Do(command.AlertRaise, state.Alert{Unit: caller})
+	first := d.tell(caller, "1 near the school")
+	d.Do(command.MessagePost, state.Message{From: caller, To: []fusion.Number{d.addPerson(2)}, Text: "好的"})
+	c.run(70 * time.Second)
+	c.above.take(state.Alert{ID: sos})
+	c.above.read(first)
+	c.run(5 * time.Second)
+	d.Do(command.MatterSafe, matter.Deed{Matter: sos})
+	c.run(5 * time.Second)
+	seen := c.wantMatter(c.above, queue.SOS, "zhiban")
+
+	plea := d.tell(caller, "2 水到二楼了，救命")
+	c.run(5 * time.Second)
+	x := c.wantMatter(c.above, queue.SOS, "zhiban")
+	if got := wordsOf(x); !slices.Equal(got, []string{"1 near the school", "2 水到二楼了，救命"}) || x.Safe != 0 {
+		t.Fatalf("the county has %q in %+v", got, x)
+	}
+	if _, err := c.above.Try(command.MatterEnd, matter.Deed{Matter: x.ID, News: seen.News}); err == nil {
+		t.Error("the county has ended it without having seen the plea")
+	}
+
+	c.above.read(plea)
+	c.run(10 * time.Minute)
+	d.wantUntaken(0)
+	c.above.wantUntaken(0)
+	c.above.end(c.wantMatter(c.above, queue.SOS, "zhiban"), "已救出")
+	c.run(5 * time.Second)
+	c.wantEmpty(c.above)
+	c.wantEmpty(d)
+}
+
+func TestWordsThatTheirOwnSiteSeesToAlarmNobodyAbove(t *testing.T) {
+	c := newCounty(t)
+	d, caller := c.below, c.below.addPerson(1)
+	sos := d.Do(command.AlertRaise, state.Alert{Unit: caller})
+	c.run(70 * time.Second)
+	d.take(state.Alert{ID: sos})
+	words := d.tell(caller, "near the school")
+	c.run(5 * time.Second)
+	c.above.read(words)
+	c.run(5 * time.Second)
+	if m := must(d.State().Message(words)); !m.WaitsForReader() {
+		t.Errorf("the taker hasn't read it, but it is %+v", m)
+	}
+	d.read(words)
+	d.read(d.tell(caller, "behind the bridge"))
+	c.run(10 * time.Minute)
+	c.above.wantUntaken(0)
+	d.end(c.wantMatter(d, queue.SOS, "zhiban"), "已救出")
+	c.run(5 * time.Second)
+	c.wantEmpty(c.above)
+}

@@ -319,7 +319,7 @@ func TestAPleaThatClimbsEndsTheCallersSafetyAboveToo(t *testing.T) {
 	c.run(5 * time.Second)
 	d.write(caller, "还有两人被困，请求救援")
 	c.run(2 * time.Minute)
-	if x := c.wantMatter(c.above, queue.SOS, ""); x.Safe != 0 || x.Counts[queue.Plea] != 1 {
+	if x := c.wantMatter(c.above, queue.SOS, ""); x.Safe != 0 || x.Counts[queue.Plea] != 2 { // its words and its carrier
 		t.Errorf("the county has %+v", x)
 	}
 }

@@ -106,7 +106,7 @@ func (r *reader) describeText(p *QueuePart, id fusion.ID, in matter.Matter) {
 	p.Lat, p.Lon = r.lastFix(m.From)
 	announcesReport := !in.Incident.IsZero() // that climbs for both
 	if m.WaitsForReader() && !announcesReport && (m.Verdict != "" || r.isRecent(p.Since)) && r.isOursToCarry(m) &&
-		!r.isInAlert(*p, in) {
+		!r.isInAlert(*p, in) && !r.followsFarSOS(m, in) {
 		p.mark = m.ID.Derive(fmt.Sprint("texts ", p.Count)) // a flood adds texts to a message
 	}
 }
@@ -126,6 +126,13 @@ func (r *reader) isOursToCarry(m state.Message) bool {
 		return n.Site() == r.site.Number && kind != "group"
 	}
 	return m.Outside != nil || m.From.Site() == r.site.Number || slices.ContainsFunc(m.To, isOurDesk)
+}
+
+// followsFarSOS leaves the words that have followed an SOS to their writer's site too, while that SOS is open.
+func (r *reader) followsFarSOS(m state.Message, in matter.Matter) bool {
+	return m.From.Site() != r.site.Number && slices.ContainsFunc(in.Parts, func(p matter.Part) bool {
+		return p.Kind == SOS && !p.Over && p.Unit == m.From && m.Outside == nil
+	})
 }
 
 // isInAlert reports whether an SOS of the writer has a text's words, and so climbs with them already. A gateway words

@@ -407,6 +407,9 @@ func (c *Change) messageArrived(id fusion.ID) bool {
 }
 
 func (c *Change) messageAgain(m state.Message, dest fusion.Site) {
+	if c.wasCopiedTo(m, dest) {
+		m.To, m.Sign = []fusion.Number{fusion.NewNumber(dest, 0)}, false
+	}
 	c.Delete(table.Carriage.OfID(m.ID).Site(dest))
 	c.sendMessage(m, []fusion.Site{dest})
 }

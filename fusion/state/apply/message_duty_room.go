@@ -31,8 +31,34 @@ func (c *Change) mayWriteToFarDutyRoom(from, to fusion.Number) bool {
 	return c.isFarDutyRoom(to) && !u.SelfNamed
 }
 
+// CopyToDutyRoom sends our message to the duty room of a site that hasn't been sent it. Our own copy stays as it is.
+func (c *Change) CopyToDutyRoom(m state.Message, s fusion.Site) {
+	room := fusion.NewNumber(s, 0)
+	if _, sent := CarriageOf(c, m.ID, s); !sent && c.isFarDutyRoom(room) {
+		m.To, m.Sign = []fusion.Number{room}, false
+		c.TellUnit(m.From, uint8(m.Precedence), []fusion.Site{s})
+		c.sendMessage(m, []fusion.Site{s})
+	}
+}
+
+// wasCopiedTo reports whether a site was sent a message by CopyToDutyRoom.
+func (c *Change) wasCopiedTo(m state.Message, s fusion.Site) bool {
+	reaches := func(to fusion.Number) bool { return to.Site() == s || c.SharedWith(to, s) }
+	_, sent := CarriageOf(c, m.ID, s)
+	return sent && state.IsUpgraded(c) && (m.DutyRoom || m.DeskReader() != nil) && !slices.ContainsFunc(m.To, reaches)
+}
+
+// followsSOS reports whether another site's message for our duty room is from somebody whose SOS is open here. It is
+// then read with that SOS, and needs no receipt of its own.
+func (c *Change) followsSOS(m state.Message) bool {
+	if !state.IsUpgraded(c) || m.Position != 0 || !slices.Equal(m.To, []fusion.Number{fusion.NewNumber(c.Self().Number, 0)}) {
+		return false
+	}
+	return slices.ContainsFunc(state.OpenAlerts(c), func(a state.Alert) bool { return a.IsFollowedBy(m) })
+}
+
 // addressOurDutyRoom replaces our duty room, as a recipient of another site's message, by those who are on duty now.
-func (c *Change) addressOurDutyRoom(m *state.Message, from fusion.Site) error {
+func (c *Change) addressOurDutyRoom(m *state.Message, from fusion.Site, followsSOS bool) error {
 	ours := fusion.NewNumber(c.Self().Number, 0)
 	if !slices.Contains(m.To, ours) || state.MemberOf(c, from).Site == 0 {
 		return nil
@@ -44,6 +70,9 @@ func (c *Change) addressOurDutyRoom(m *state.Message, from fusion.Site) error {
 	}
 	m.To, m.DutyRoom = state.SortedOnce(append(others,
 		c.FitReaders(readers, max(state.MaxRecipients-len(others), 1))...)), true
+	if followsSOS {
+		return nil
+	}
 	chosen := m.Precedence
 	if *m = c.forDutyRoom(*m, nil); m.Position != 0 { // a desk has chosen its precedence, unlike people in the field
 		m.Precedence = chosen
@@ -67,7 +96,7 @@ func (c *Change) farReader(m state.Message, n fusion.Number, s fusion.Site) (fus
 		return n, nil
 	}
 	err := c.checkSentTo(m, n, s)
-	if room := fusion.NewNumber(s, 0); err != nil && slices.Contains(m.To, room) {
+	if room := fusion.NewNumber(s, 0); err != nil && (slices.Contains(m.To, room) || c.wasCopiedTo(m, s)) {
 		return room, nil
 	}
 	return n, err
@@ -141,10 +170,11 @@ func (c *Change) readAtDesk(m state.Message, r state.ReceiptState) {
 	if reader, _ := kv.Get[state.User](c, table.User.Named(c.Cmd.By)); r < state.Read || !reader.Dispatches() {
 		return
 	}
-	c.markRead(m, c.Cmd.By)
+	c.MarkRead(m, c.Cmd.By)
 }
 
-func (c *Change) markRead(m state.Message, by string) {
+// MarkRead notes the first dispatcher who has read a message.
+func (c *Change) MarkRead(m state.Message, by string) {
 	if m.Plea == nil { // reading a plea doesn't open its thread, since it has its own button
 		c.forgetUnopened(m)
 	}

@@ -190,7 +190,8 @@ func (c *Change) takeMessage(x state.MessageOp, o *op.Op, _ uint64) error {
 	if c.assumeParties(x, o); !kv.Has(c, table.Unit.Of(m.From)) {
 		return state.ErrWaits{Ref: UnitRef(m.From)}
 	}
-	if err := c.addressOurDutyRoom(&m, o.Origin); err != nil {
+	followsSOS := c.followsSOS(m)
+	if err := c.addressOurDutyRoom(&m, o.Origin, followsSOS); err != nil {
 		return err
 	}
 	if err := c.CheckAddressedToUs(m, o.Origin); err != nil && !c.passOnForeign(&m, o.Origin) {
@@ -204,7 +205,9 @@ func (c *Change) takeMessage(x state.MessageOp, o *op.Op, _ uint64) error {
 	c.Counters.Message++
 	m.Seq = c.Counters.Message
 	c.MadeObject = true
-	c.awaitReader(&m)
+	if c.awaitReader(&m); followsSOS {
+		m.Unclear = nil // its writer's site sees to it that somebody reads it
+	}
 	c.indexMessage(m)
 	c.Save(table.Message.OfID(m.ID), m)
 	c.AwaitFiles(m, o.Origin)

@@ -204,7 +204,7 @@ func (b *Book) Hear(part fusion.ID, t Told, mayTell func(Part) bool) {
 	if t.Result.By != "" {
 		m.AddResult(t.Result)
 	}
-	isTakersSite, isTakenOver := m.TakenBy == "" || siteOf(m.TakenBy) == siteOf(t.TakenBy), t.Passed > m.TakenAt
+	isTakersSite, isTakenOver := m.TakenBy == "" || SiteOf(m.TakenBy) == SiteOf(t.TakenBy), t.Passed > m.TakenAt
 	if t.TakenBy != "" && m.State != Ended && (isTakersSite || isTakenOver) {
 		b.Hand(m, t.TakenBy)
 	}
@@ -213,7 +213,8 @@ func (b *Book) Hear(part fusion.ID, t Told, mayTell func(Part) bool) {
 	}
 }
 
-func siteOf(user string) string {
+// SiteOf names the site of another site's user, as state.SiteName does.
+func SiteOf(user string) string {
 	_, site, _ := strings.Cut(user, "@")
 	return site
 }

@@ -58,7 +58,9 @@ func closeBook(c *apply.Change, b *matter.Book) []matter.Change {
 }
 
 func followEvents(c *apply.Change, events []state.Event) {
-	matters := func(e state.Event) bool { return matter.Concerns(e.Type) || e.Type == "handover" }
+	matters := func(e state.Event) bool {
+		return matter.Concerns(e.Type) || e.Type == "handover" || isReadFarAway(c, e)
+	}
 	if !keepsMatters(c) || (!slices.ContainsFunc(events, matters) && !matter.IsBehind(c)) {
 		return
 	}
@@ -67,10 +69,20 @@ func followEvents(c *apply.Change, events []state.Event) {
 		if h, is := e.Data.(state.Handover); is {
 			handOver(c, b, h)
 		}
+		if isReadFarAway(c, e) {
+			noteTakersReading(c, b, e.Data.(state.Receipt))
+		}
 		b.Follow(e)
 	}
 	for _, x := range closeBook(c, b) {
 		takeCarriers(c, x)
+		sendWords(c, x.After)
+	}
+	for _, e := range events { // an SOS that has climbed hasn't changed its matter
+		if a, is := e.Data.(state.Alert); is && len(a.Calls) > 0 && a.State != state.AlertCleared {
+			m, _ := matter.Find(c.View(), a.ID)
+			sendWords(c, m)
+		}
 	}
 }
 
