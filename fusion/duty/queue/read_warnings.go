@@ -86,7 +86,7 @@ func (r *reader) addNotice(id fusion.ID) error {
 		return err
 	}
 	p := QueuePart{Kind: Unconfirmed, Object: NoticeObject, Key: id.String(), Since: n.At, Words: n.Title,
-		Count: open, Total: tally.Listed, Colour: n.Colour, Exercise: n.Exercise}
+		Count: tally.Listed - tally.Confirmed, Total: tally.Listed, Colour: n.Colour, Exercise: n.Exercise}
 	if p.about, err = r.aboutNotice(n); err != nil {
 		return err
 	}

@@ -108,3 +108,17 @@ func TestASignoffAndTheCallsToItsSignersAreOneItem(t *testing.T) {
 	d.Do(command.SignoffWithdraw, state.SignoffDecision{ID: id})
 	c.wantEmpty(d)
 }
+
+func TestAWarningsCountAndTotalAreOfOneList(t *testing.T) {
+	c := newCounty(t)
+	d := c.above
+	d.Do(command.NoticeAdd, state.Notice{Warning: c.redRain()})
+	id := must(d.State().OpenNotices())[0]
+	called, confirmed, onlyTold := d.addPerson(1), d.addPerson(2), d.addPerson(3)
+	d.Do(command.NoticeList, state.NoticeListing{Notice: id, Rules: []state.CallRule{{Confirm: true, Rounds: 1}},
+		Recipients: []state.Recipient{{Unit: called, Rule: 1}, {Unit: confirmed, Rule: 1}, {Unit: onlyTold}}})
+	d.confirm(id, confirmed)
+	if p := c.wantOnly(d, queue.Unconfirmed); p.Count != 2 || p.Total != 3 {
+		t.Errorf("the warning is %+v, want 2 of 3 unconfirmed", p)
+	}
+}

@@ -17,12 +17,14 @@ export function useNoticeMatters(): Source {
   const asks = (n: Notice) => unlisted(n) || warnings.tallyOf(n.id).to_call || warnings.unreachedOf(n)
 
   function line(n: Notice): string {
-    const [{ to_call: open, listed: all, overdue }, { people, sites, outlets }] = [warnings.tallyOf(n.id), warnings.gapsOf(n)]
+    const { to_call: toCall, listed: all, confirmed, overdue } = warnings.tallyOf(n.id)
+    const { people, sites, outlets } = warnings.gapsOf(n)
     return dotted(
       sites.length > 0 && t('warnings.row.sites', { sites: sites.map((s) => s.name || s.site).join('、') }),
-      unlisted(n) && t('warnings.listing'), open > 0 && t('order.some', { n: open, all }),
+      unlisted(n) && t('warnings.listing'), toCall > 0 && t('warnings.row.to_call', { n: toCall }),
       overdue > 0 && t('warnings.row.overdue', { n: overdue }), people > 0 && t('warnings.row.people', { n: people }),
-      outlets > 0 && t('warnings.row.outlets', outlets))
+      outlets > 0 && t('warnings.row.outlets', outlets),
+      toCall > 0 && t('order.some', { n: all - confirmed, all }))
   }
   function row(n: Notice): Matter {
     const { to_call: toCall, overdue } = warnings.tallyOf(n.id)

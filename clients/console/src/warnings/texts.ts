@@ -22,7 +22,10 @@ const warningsZh = {
   off_map: '{n} 个地区没有位置，只列在表中。上传带地名的底图后即可显示。', site_got: '收到时间',
   outlets: '通话组播报和对外发布', no_outlets: '没有播报，也没有对外发布', progress: '状态', contact: '去联系',
   system: '系统', whole_site: '{name}（整个站点）',
-  row: { sites: '{sites}没有收到', overdue: '{n} 人已超时', people: '{n} 人无法送达', outlets: '{n} 个渠道没有发出' },
+  row: {
+    sites: '{sites}没有收到', to_call: '{n} 人待叫应', overdue: '{n} 人已超时', people: '{n} 人无法送达',
+    outlets: '{n} 个渠道没有发出',
+  },
   part: { sites: '站点', outlets: '渠道' },
   unlisted: '{n} 人还没有送达回执，名单还没有传来', foreign: '属于其他站点，该站点还没有开始通知',
   old_numbers: '{result}（改号码之前）',
@@ -275,7 +278,7 @@ const warningsEn: typeof warningsZh = {
   site_got: 'Received', outlets: 'Announcements and outlets', no_outlets: 'None', progress: 'State',
   contact: 'Contact', system: 'System', whole_site: '{name} (the whole site)',
   row: {
-    sites: 'Not received at {sites}', overdue: '{n} overdue', people: '{n} unreachable',
+    sites: 'Not received at {sites}', to_call: '{n} to call', overdue: '{n} overdue', people: '{n} unreachable',
     outlets: '1 outlet failed | {n} outlets failed',
   },
   part: { sites: 'Sites', outlets: 'Outlets' },

@@ -233,3 +233,9 @@ it('says that an overdue person was deleted from the address book', async () => 
   expect(at('board-10201').textContent).not.toContain('已从通讯录删除')
   expect(at('board-10202').textContent).toContain('已从通讯录删除')
 })
+
+it("sets only the unconfirmed against a warning's total, and names those to call apart", async () => {
+  const tally = { listed: 198, sent: 182, delivered: 181, confirmed: 138, to_call: 35, overdue: 0 }
+  await showDelivery({ id: 'n', kind: 'alert', at: 1, listed: 1, tally } as NoticeInfo, [])
+  expect(useNoticeMatters().rows().map((m) => m.line)).toEqual(['35 人待叫应 · 198 人中 60 人未确认'])
+})

@@ -32,7 +32,7 @@ export class Album {
   async readmePicture({ desk, phone, browser }: Night): Promise<void> {
     await desk.setViewportSize({ width: 1536, height: 864 })
     // The warning's automatic calls are over when both counts are equal.
-    await desk.getByText(/ (\d\d) 人未确认.* \1 人无法送达/).waitFor({ timeout: 120000 })
+    await desk.getByText(/\b(\d\d) 人待叫应.* \1 人无法送达/).waitFor({ timeout: 120000 })
     await desk.locator('.toasts button').first().waitFor({ state: 'detached' })
     await desk.waitForTimeout(SETTLE_MS)
     const image = async (page: Page, style: string) =>
