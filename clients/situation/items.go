@@ -10,6 +10,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/duty/problem"
 	"github.com/guantong-net/guantong/fusion/duty/queue"
+	"github.com/guantong-net/guantong/fusion/duty/toll"
 	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/notify/delivery"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -204,6 +205,9 @@ func (g *collector) orders() error {
 		}
 		x := wire.SituationItem{ID: r.ID.String(), State: "waiting", What: r.Order, Where: g.names(r.To()),
 			By: g.view.NameOfUser(r.By), Since: r.Start, Of: r.Totals.Meant, Count: r.Totals.Unconfirmed()}
+		if r.Totals.Reporters > 0 {
+			x.Figures = map[string]int{toll.Moved: r.Totals.Moved}
+		}
 		x.Followed = len(items) < maxItems && g.isFollowed(r, inboxes)
 		for _, e := range r.Called {
 			if e.State == state.RollSilent {

@@ -121,7 +121,8 @@ type SituationItem struct {
 	SignalOnly []string `json:"signal_only,omitempty"`
 	// Followed says that an order or a flash message has followed an order in its groups, and may have corrected it.
 	Followed bool `json:"followed,omitempty"`
-	// Figures has an incident's moved, trapped, injured, missing and dead, as far as they were reported.
+	// Figures has an incident's moved, trapped, injured, missing and dead, as far as they were reported. An order has
+	// the sum of its head counts as moved.
 	Figures map[string]int `json:"figures,omitempty"`
 	// Zone marks an alert that a danger zone has raised.
 	Zone bool `json:"zone,omitempty"`

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/duty/toll"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/state/matter"
@@ -31,6 +32,8 @@ type QueueItem struct {
 	TakenAt state.Millis    `json:"taken_at,omitempty"` // since when its taker answers for it
 	Safe    state.Millis    `json:"safe,omitempty"`     // when the caller said that they are safe
 	Results []matter.Result `json:"results,omitempty"`  // of those who have ended it elsewhere, or one of its alerts
+	// Figures has its incident's moved, trapped, injured, missing and dead, as far as they were reported.
+	Figures map[string]int `json:"figures,omitempty"`
 
 	place string
 }
@@ -133,6 +136,9 @@ func (r *reader) itemOfMatter(m matter.Matter, others []QueuePart) QueueItem {
 	x := gather(m.ID, append(parts, others...))
 	x.Lead, x.place = lead, m.Place().String()
 	x.State, x.News, x.TakenAt, x.Safe, x.Results = m.State, m.News, m.TakenAt, m.Safe, m.Results
+	if !m.Incident.IsZero() {
+		x.Figures, _ = toll.Of(state.ReportsOf(r.source, m.Incident))
+	}
 	return x
 }
 

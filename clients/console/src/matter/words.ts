@@ -6,6 +6,7 @@ import { foldCopies } from '../messages/copies'
 import { useOutside } from '../messages/outside'
 import { textOf } from '../messages/text'
 import { dotted, kindName, some } from '../queue/matter'
+import { figuresOf } from '../reports/figures'
 import type { Alert, MatterResult, QueuePart } from '../wire/types'
 import { messageOf } from './deeds'
 import type { OpenMatter } from './open'
@@ -51,7 +52,7 @@ export function titleOf(x: OpenMatter): string {
 export function causeOf(x: OpenMatter): string {
   const [alert, report, said] = [alertOf(x), reportOf(x), saidIn(x)]
   if (x.lead.kind === 'call_off') return t('matter.lacking', { sites: x.lead.who ?? '' })
-  if (report) return said.length ? '' : report.who ?? ''
+  if (report) return said.length ? '' : dotted(...figuresOf(x), report.who)
   const text = alert ? alert.text : x.parts.find((p) => p.object === 'alert')?.words
   const lines = (text?.split('\n') ?? []).filter((line) => !said.some((p) => p.words === line))
   return (alert && ofZone(alert) ? lines.reverse() : lines).join('\n')

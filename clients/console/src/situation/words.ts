@@ -1,4 +1,5 @@
 import { i18n } from '../i18n'
+import { figuresOf } from '../reports/figures'
 import { clock, day, stamp } from '../ui/time'
 import type { Situation, SituationItem } from '../wire/types'
 
@@ -37,10 +38,6 @@ function orderProgress(x: SituationItem): string {
   return x.count ? say('order_missing', { n: x.count, of: x.of }) : say('order_sites')
 }
 
-const FIGURES = ['moved', 'trapped', 'injured', 'missing', 'dead'] as const
-const figuresOf = (x: SituationItem): string[] =>
-  FIGURES.filter((key) => x.figures?.[key]).map((key) => `${t(`reports.form.count.${key}`)} ${x.figures![key]}`)
-
 /** The state of an item: who handles it, and who is missing. */
 export function detail(x: SituationItem): string {
   const listed = x.names?.join('、') ?? ''
@@ -49,7 +46,7 @@ export function detail(x: SituationItem): string {
   const parts = {
     incident: [x.state && say(`level_${x.state}`), x.where, ...figuresOf(x), x.by],
     order: [
-      orderProgress(x), x.followed && say('order_followed'),
+      orderProgress(x), ...figuresOf(x), x.followed && say('order_followed'),
       names, x.signal_only && say('signal_only', { names: x.signal_only.join('、') }), x.where,
     ],
     warning: [

@@ -3259,6 +3259,7 @@ export interface QueueItem {
   taken_at?: number
   safe?: number
   results?: MatterResult[]
+  figures?: Record<string, number>
 }
 
 /** matter.Kind */

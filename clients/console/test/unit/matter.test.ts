@@ -72,6 +72,12 @@ it.each([
   expect(posted).toEqual(['/matters/m/take {"news":1}', '/matters/m/end {"result":"已处置","news":1}'])
 })
 
+it("shows the figures of a township's report before its sender", async () => {
+  const report = { kind: 'casualties', object: 'report', key: 'r', words: '洪水', who: '河口镇', unread: true } as const
+  await serve([report], { figures: { missing: 2, trapped: 5, dead: 0 } })
+  expect(at('matter').textContent).toContain('被困 5 · 失联 2 · 河口镇')
+})
+
 it('shows further words in the row of the SOS, marked until they are read, without a repeated sound', async () => {
   raise()
   write('t', { text: further.words, unclear: {}, duty_room: true })

@@ -53,14 +53,14 @@ it("keeps the server's order, is red only for untaken lives, and counts the rows
 
 it('shows an order or an incident once: in its row of the queue, or else beside it', () => {
   const board = arrange(situation([
-    { kind: 'order', id: 'o', state: 'waiting', count: 2, of: 9 },
+    { kind: 'order', id: 'o', state: 'waiting', count: 2, of: 9, figures: { moved: 35 } },
     { kind: 'incident', id: 'slide', who: '滑坡', figures: { dead: 1 } }, { kind: 'incident', id: 'fire', who: '起火' },
   ], queued([
     matter('r', { kind: 'casualties', object: 'report', incident: 'slide', who: '后山村', words: '滑坡' }),
     matter('o', { kind: 'order', object: 'order', who: '', words: '立即转移' }),
   ])))
   expect(board.urgent.rows.map((m) => `${m.title} / ${m.line}`))
-    .toEqual(['伤亡报告 · 滑坡 / 后山村 · 死亡 1', '撤离令 / 立即转移 · 9 人中 2 人未确认'])
+    .toEqual(['伤亡报告 · 滑坡 / 后山村 · 死亡 1', '撤离令 / 立即转移 · 9 人中 2 人未确认 · 转移 35'])
   expect([board.incidents.rows.map((x) => x.text), board.incidents.total, board.away.total]).toEqual([['起火'], 1, 0])
 })
 
