@@ -134,7 +134,7 @@ type ReportChain struct {
 	Waived  string       `json:"waived,omitempty"`  // why no first report is needed
 	Times   *ReportTimes `json:"times,omitempty"`   // the schedule of regular reports
 	Regular Millis       `json:"regular,omitempty"` // when the next of Times is due
-	Raised  Millis       `json:"raised,omitempty"`  // when a rise in the incident's level must be reported
+	Raised  Millis       `json:"raised,omitempty"`  // when a rise in its level or its casualties must be reported
 	// Shift is how far the clock has jumped while the time for the first report ran.
 	Shift    Millis `json:"shift,omitempty"`
 	PhoneDue Millis `json:"phone_due,omitempty"` // the deadline of the report by telephone

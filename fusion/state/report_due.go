@@ -108,7 +108,7 @@ func (t ReportTimes) After(now Millis) (next Millis) {
 
 // Deadlines of reports are wall times, so they must move when the clock is set. A chain has three: that of
 // the first report, which runs from Learned+Shift while CountsDown; Regular, for the next regular report; and
-// Raised, for the report that is due because the incident's level was raised.
+// Raised, for the report that is due because the incident's level or its casualties have risen.
 
 // ClockJump says that the leader's wall clock jumped some time after an event. By may be 0: the command then
 // only mends deadlines whose start lies in the future.

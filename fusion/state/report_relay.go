@@ -65,6 +65,21 @@ func (f ReportForm) HasCasualties() bool {
 	return slices.ContainsFunc(casualtyCounts(), func(x casualtyCount) bool { return f.Counts[x.key] > 0 })
 }
 
+// HasMoreCasualties reports whether some reports count more trapped, missing, injured or dead than others do. Each
+// list has the newest first, and a figure comes from the first report that states it.
+func HasMoreCasualties(reports, than []Report) bool {
+	latest := func(list []Report, key string) int {
+		for _, r := range list {
+			if n, stated := r.Form.Counts[key]; stated {
+				return n
+			}
+		}
+		return 0
+	}
+	isMore := func(x casualtyCount) bool { return latest(reports, x.key) > latest(than, x.key) }
+	return slices.ContainsFunc(casualtyCounts(), isMore)
+}
+
 // AsText returns the words of a form as the text of a message.
 func (f ReportForm) AsText() string {
 	text := "【报灾】" + f.Title + "：" // "[disaster report]"

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/kv"
@@ -49,6 +50,33 @@ func advanceAfterReport(ch *state.ReportChain, now state.Millis) {
 		ch.Regular = ch.Times.After(max(now, ch.Regular))
 	}
 	ch.Raised = 0 // this report also covers a raised level
+}
+
+// casualtiesWithin is the most minutes for reporting more casualties. Consoles keep a far deadline out of the queue.
+const casualtiesWithin = 60
+
+// oweCasualties makes a follow-up due if some incoming reports, the newest first, count more casualties than we have
+// reported upwards.
+func oweCasualties(c *apply.Change, ch *state.ReportChain, news []state.Report) {
+	if ch.Sent == 0 || !state.IsUpgraded(c) {
+		return
+	}
+	sent := slices.DeleteFunc(state.ReportsOf(c, ch.Incident), func(r state.Report) bool {
+		return r.Incoming || r.State == state.ReportDrafted
+	})
+	slices.SortStableFunc(sent, func(a, b state.Report) int {
+		return cmp.Or(cmp.Compare(b.Signed, a.Signed), cmp.Compare(b.Issue, a.Issue))
+	})
+	if state.HasMoreCasualties(news, sent) {
+		limit := cmp.Or(state.ReportRulesOf(c).Limits[ch.Level].Written, casualtiesWithin)
+		ch.Raised = state.Earliest(ch.Raised, c.At()+state.Minutes(min(limit, casualtiesWithin)))
+	}
+}
+
+// incomingAfter lists the reports that have come about an incident after some time, the newest first.
+func incomingAfter(c *apply.Change, incident fusion.ID, at state.Millis) []state.Report {
+	isOther := func(r state.Report) bool { return !r.Incoming || r.At <= at }
+	return slices.DeleteFunc(state.ReportsOf(c, incident), isOther)
 }
 
 // SetReportTimes sets the schedule of an incident's regular reports. Without an incident's ID, it opens one.

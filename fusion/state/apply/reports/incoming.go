@@ -117,6 +117,11 @@ func fileReport(c *apply.Change, r state.Report, incident fusion.ID) error {
 	if r.Unit != 0 {
 		c.Set(reportUnitKey(r), kv.Present)
 	}
+	news := []state.Report{r}
+	if ch.Waived != "" && state.IsUpgraded(c) && state.HasMoreCasualties(news, state.ReportsOf(c, r.Incident)) {
+		ch.Waived = "" // whoever waived the report didn't know of these
+	}
+	oweCasualties(c, &ch, news)
 	saveReport(c, r)
 	ch.Waiting++
 	ch.Learned = cmp.Or(ch.Learned, c.FirstLearned(r))

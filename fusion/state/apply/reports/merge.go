@@ -29,11 +29,16 @@ func mergeReports(c *apply.Change, x state.ReportMerging) error {
 			return err
 		}
 	}
+	news := incomingAfter(c, from.Incident, 0)
+	if into.Sent == 0 { // the other's thread goes on
+		news = incomingAfter(c, into.Incident, 0)
+	}
 	into.Absorb(from)
 	backdateIncident(c, &into, from.Began)
 	for _, r := range moved {
 		moveReport(c, r, into)
 	}
+	oweCasualties(c, &into, news)
 	saveChain(c, into)
 	logReport(c, state.ReportMergedEntry, into.Incident, from.Title)
 	c.Save(state.ChainKey(from.Incident), state.ReportChain{Incident: from.Incident, MergedInto: into.Incident,

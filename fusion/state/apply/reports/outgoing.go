@@ -192,6 +192,7 @@ func signReport(c *apply.Change, x state.ReportSigning) error {
 	ch.Sent++
 	ch.Final = r.Stage == state.FinalReport
 	advanceAfterReport(&ch, c.At())
+	oweCasualties(c, &ch, incomingAfter(c, r.Incident, r.At)) // the draft may lack what came after it was begun
 	saveChain(c, ch)
 	logReport(c, state.ReportSentEntry, r.Incident, r.Heading())
 	return nil
