@@ -8,10 +8,10 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/duty/queue"
 	"github.com/guantong-net/guantong/fusion/relay"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/kv"
-	"github.com/guantong-net/guantong/fusion/state/matter"
 )
 
 const (
@@ -38,7 +38,7 @@ type Reporter struct {
 func (r *Reporter) Due(now time.Time, v *state.View, own state.Condition) (state.ConditionReport, bool, error) {
 	last, err := v.Condition(r.Self)
 	owed, owedErr := v.ConditionsDue()
-	calls, callsErr := kv.Ask(v.Reader(), func(s kv.Source) *state.OpenCalls { return matter.OwnCalls(s, r.Self) })
+	calls, callsErr := kv.Ask(v.Reader(), func(s kv.Source) *state.OpenCalls { return queue.OwnCalls(s, r.Self) })
 	if err := cmp.Or(err, owedErr, callsErr); err != nil {
 		return state.ConditionReport{}, false, err
 	}

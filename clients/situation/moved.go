@@ -5,12 +5,14 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/duty/toll"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// movedFor is how long a warning's answers count after its last message, since people don't return at its lifting.
+// movedFor is how long answers count after a warning's last message or an order's calling, since people don't return
+// at once.
 const movedFor = state.Millis(3 * 24 * 3600_000)
 
 // addAnswers completes the moved people by the answers to warnings, after the incidents are added. Reports, and the
@@ -35,6 +37,74 @@ func (t *table) addAnswers(v *state.View, notices []state.Notice) error {
 	}
 	t.addRest(toll.Moved, whole)
 	return nil
+}
+
+// addHeadCounts raises each row to the head counts that its people gave for orders. Reports and the answers to
+// warnings count the same people, so nothing is added to those.
+func (t *table) addHeadCounts(orders []state.RollCall, exercise string) {
+	lists := map[*wire.SituationRow][][]state.RollEntry{}
+	for _, order := range orders {
+		if order.Exercise != exercise {
+			continue
+		}
+		byRow := map[*wire.SituationRow][]state.RollEntry{}
+		for _, e := range order.Called {
+			row := t.row(e.Unit.Site())
+			byRow[row] = append(byRow[row], e)
+		}
+		for row, list := range byRow {
+			lists[row] = append(lists[row], list)
+		}
+	}
+	for row, ofRow := range lists {
+		if sum := sumOfLists(ofRow); sum.At != 0 {
+			row.Figures[toll.Moved] = larger(row.Figures[toll.Moved], sum)
+		}
+	}
+}
+
+// sumOfLists adds up the head counts of several orders. Orders to the same people move the same villagers, whoever
+// counts them. So a person counts only on the list with the largest sum that has them.
+func sumOfLists(lists [][]state.RollEntry) (sum wire.SituationFigure) {
+	slices.SortStableFunc(lists, func(a, b []state.RollEntry) int { return cmp.Compare(movedOn(b), movedOn(a)) })
+	listed := map[fusion.Number]bool{}
+	for _, list := range lists {
+		for _, e := range list {
+			if e.Counted != 0 && !listed[e.Unit] {
+				sum = plus(sum, toll.Figure{Count: e.Moved, At: e.Counted})
+			}
+		}
+		for _, e := range list {
+			listed[e.Unit] = true
+		}
+	}
+	return sum
+}
+
+func movedOn(list []state.RollEntry) (people int) {
+	for _, e := range list {
+		people += e.Moved
+	}
+	return people
+}
+
+// countedOrders lists the standing and the recent orders that have a head count. One that is both comes twice, which
+// sumOfLists counts once.
+func (g *collector) countedOrders() (orders []state.RollCall, err error) {
+	standing, err := state.Collect(g.view.StandingOrders(g.out.Time))
+	recent, recentErr := state.Collect(g.view.RollCallsIn(state.RollCallSpan{From: max(g.out.Time-movedFor, 0)}))
+	if err := cmp.Or(err, recentErr); err != nil {
+		return nil, err
+	}
+	for _, order := range slices.Concat(standing, recent) {
+		if slices.ContainsFunc(order.Called, func(e state.RollEntry) bool { return e.Counted != 0 }) {
+			if order.Called, err = g.view.WithoutDoubles(order.Called); err != nil {
+				return nil, err
+			}
+			orders = append(orders, order)
+		}
+	}
+	return orders, nil
 }
 
 // coversOtherRows reports whether an answer at this site may include what the sites below have counted.

@@ -9,6 +9,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/duty/queue"
 	"github.com/guantong-net/guantong/fusion/duty/toll"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/matter"
 )
 
 // This file makes the leader's table. Each call for help, incident and answer counts in one row, so the rows add up.
@@ -31,13 +33,14 @@ type table struct {
 // leadersTable runs after the incidents are read. It also gives released screens their totals.
 func (g *collector) leadersTable() error {
 	notices, err := g.recentWarnings()
-	if err != nil {
+	orders, ordersErr := g.countedOrders()
+	if err := cmp.Or(err, ordersErr); err != nil {
 		return err
 	}
-	if g.out.Table, g.out.Totals, err = g.addUp("", notices); err != nil || g.out.Exercise == "" {
+	if g.out.Table, g.out.Totals, err = g.addUp("", notices, orders); err != nil || g.out.Exercise == "" {
 		return err
 	}
-	played, totals, err := g.addUp(g.out.Exercise, notices)
+	played, totals, err := g.addUp(g.out.Exercise, notices, orders)
 	g.out.ExerciseTotals = totals
 	if g.out.Totals.Figures == nil && g.out.Table.Total.Figures[calls].Count == 0 {
 		g.out.Table = played
@@ -45,12 +48,14 @@ func (g *collector) leadersTable() error {
 	return err
 }
 
-func (g *collector) addUp(exercise string, notices []state.Notice) (wire.SituationTable, wire.SituationTotals, error) {
+func (g *collector) addUp(
+	exercise string, notices []state.Notice, orders []state.RollCall,
+) (wire.SituationTable, wire.SituationTotals, error) {
 	t := g.newTable()
 	t.addCalls(g.queue, exercise)
 	var callsErr error
 	if exercise == "" {
-		callsErr = t.addToldCalls(g.view)
+		callsErr = t.addToldCalls(g.view, g.queue)
 	}
 	var totals wire.SituationTotals
 	for _, x := range g.tolls {
@@ -60,6 +65,7 @@ func (g *collector) addUp(exercise string, notices []state.Notice) (wire.Situati
 			state.SetIf(&totals.Unsigned, totals.Unsigned+1, x.unsigned)
 		}
 	}
+	t.addHeadCounts(orders, exercise)
 	isOther := func(n state.Notice) bool { return n.Exercise != exercise }
 	err := t.addAnswers(g.view, slices.DeleteFunc(slices.Clone(notices), isOther))
 	t.addRest(toll.ToMove, t.reported[toll.ToMove])
@@ -127,24 +133,50 @@ func (t *table) addCalls(items []queue.QueueItem, exercise string) {
 	}
 }
 
-// addToldCalls raises each row to what its sites say that they have open, since most calls for help never climb. A site
-// of release 0.4 doesn't say it.
-func (t *table) addToldCalls(v *state.View) error {
+// addToldCalls adds the calls that the sites below have open and our queue lacks, since most never climb. A site of
+// release 0.4 doesn't tell of them.
+func (t *table) addToldCalls(v *state.View, items []queue.QueueItem) error {
 	conditions, err := v.Conditions()
+	untakenHere, keysErr := kv.Ask(v.Reader(), func(r kv.Source) map[uint64]bool { return keysOfCalls(r, items) })
 	told := map[*wire.SituationRow]state.OpenCalls{}
 	for _, c := range conditions {
-		if row, n := t.rowOf[c.Site], c.Condition.Calls; row != nil && n != nil {
-			sum := told[row]
-			told[row] = state.OpenCalls{Count: sum.Count + n.Count, Untaken: sum.Untaken + n.Untaken,
-				Since: state.Earliest(sum.Since, n.Since)}
+		row, n := t.rowOf[c.Site], c.Condition.Calls
+		if row == nil || n == nil {
+			continue
+		}
+		x := row.Figures[calls]
+		for _, call := range n.First {
+			if !slices.ContainsFunc(call.Keys, func(key uint64) bool { _, has := untakenHere[key]; return has }) {
+				x.Count++
+			}
+			if call.Untaken && !slices.ContainsFunc(call.Keys, func(key uint64) bool { return untakenHere[key] }) {
+				row.Untaken++
+			}
+		}
+		row.Figures[calls] = wire.SituationFigure{Count: x.Count, At: state.Earliest(x.At, n.Since)}
+		told[row] = state.OpenCalls{Count: told[row].Count + n.Count, Untaken: told[row].Untaken + n.Untaken}
+	}
+	for row, n := range told { // a site with very many calls lists only the first
+		x := row.Figures[calls]
+		x.Count, row.Untaken = max(x.Count, n.Count), max(row.Untaken, n.Untaken)
+		row.Figures[calls] = x
+		row.Untaken = min(row.Untaken, x.Count)
+	}
+	return cmp.Or(err, keysErr)
+}
+
+// keysOfCalls has the keys of the real calls for help in a queue, each with whether its call is untaken.
+func keysOfCalls(r kv.Source, items []queue.QueueItem) map[uint64]bool {
+	untaken := map[uint64]bool{}
+	for _, item := range items {
+		if item.Lead.Kind.RisksLife() && item.Lead.Exercise == "" {
+			m, _ := matter.Get(r, item.ID)
+			for _, key := range queue.CallKeys(r, m) {
+				untaken[key] = untaken[key] || item.IsUntakenLife()
+			}
 		}
 	}
-	for row, n := range told {
-		x := row.Figures[calls]
-		row.Figures[calls] = wire.SituationFigure{Count: max(x.Count, n.Count), At: state.Earliest(x.At, n.Since)}
-		row.Untaken = max(row.Untaken, n.Untaken)
-	}
-	return err
+	return untaken
 }
 
 // incidentToll is an open incident that has figures.

@@ -154,21 +154,13 @@ func TestEachTownshipHasARowAndTheCityTheirSum(t *testing.T) {
 func TestACallForHelpThatATownshipHasTakenCountsAbove(t *testing.T) {
 	r := newRegion(t)
 	township := r.Sites[hill]
-	tell := func() {
-		report, _, err := (&network.Reporter{Self: hill}).Due(r.Now, township.State(), state.Condition{Release: "0.5"})
-		r.check(err)
-		township.Do(command.ConditionReport, report)
-		r.run(time.Minute)
-		r.Sites[county].Do(command.ConditionReport, state.ConditionReport{})
-		r.run(time.Minute)
-	}
 	sos := township.Do(command.AlertRaise, state.Alert{})
 	township.Do(command.AlertAck, state.AlertChange{ID: sos})
-	tell()
+	r.tell(hill)
 	r.want(county, "hill: calls=1", "river: calls=0", "county: calls=0", ": calls=1")
 	r.want(city, "county: calls=1", "city: calls=0", ": calls=1")
 	township.Do(command.AlertClear, state.AlertChange{ID: sos})
-	tell()
+	r.tell(hill)
 	r.want(city, "county: calls=0", "city: calls=0", ": calls=0")
 }
 
@@ -218,4 +210,101 @@ func TestAnExercisesTableYieldsToARealFigure(t *testing.T) {
 	if table := r.situation(county).Table; table.Exercise != "" || table.Total.Figures["dead"].Count != 1 {
 		t.Errorf("%+v", table)
 	}
+}
+
+// tell sends a site's condition, with its open calls for help, to the sites above.
+func (r *region) tell(at fusion.Site) {
+	report, _, err := (&network.Reporter{Self: at}).Due(r.Now, r.Sites[at].State(), state.Condition{Release: "0.5"})
+	r.check(err)
+	r.Sites[at].Do(command.ConditionReport, report)
+	r.run(time.Minute)
+	r.Sites[county].Do(command.ConditionReport, state.ConditionReport{})
+	r.run(time.Minute)
+}
+
+func (r *region) addPerson(at fusion.Site, n uint16) fusion.Number {
+	unit := fusion.NewNumber(at, n)
+	r.Sites[at].Do(command.UnitSet, state.Unit{Number: unit, Name: fmt.Sprint("村民", n), Kind: state.PersonUnit})
+	return unit
+}
+
+func TestATownshipsCallsAddToTheCountysAndEachCountsOnce(t *testing.T) {
+	r := newRegion(t)
+	township := r.Sites[river]
+	want := func(at fusion.Site, count, untaken int) {
+		t.Helper()
+		if total := r.situation(at).Table.Total; total.Figures["calls"].Count != count || total.Untaken != untaken {
+			t.Errorf("site %d has %+v, want %d calls, %d of them untaken", at, total, count, untaken)
+		}
+	}
+	onlyAbove := r.report(river, fusion.ID{}, counts{"missing": 2}, "")
+	field := township.Do(command.ReportGive, state.FieldReport{Unit: r.addPerson(river, 2001), Stage: state.FirstReport,
+		Form: state.ReportForm{Kind: "11B01", Title: "洪水", Counts: counts{"trapped": 5}}})
+	township.Do(command.ReportReceive, state.ReportReceiving{ID: field})
+	atBoth := r.report(river, r.incidentOf(river, field), counts{"trapped": 5}, "")
+	for _, id := range []fusion.ID{onlyAbove, atBoth} {
+		r.Sites[county].Do(command.ReportReceive, state.ReportReceiving{ID: id})
+	}
+	r.tell(river)
+	want(county, 2, 0)
+
+	sos := township.Do(command.AlertRaise, state.Alert{Unit: r.addPerson(river, 2002)})
+	township.Do(command.AlertAck, state.AlertChange{ID: sos})
+	r.tell(river)
+	want(county, 3, 0)
+
+	sos = township.Do(command.AlertRaise, state.Alert{Unit: r.addPerson(river, 2003)})
+	r.tell(river)
+	want(county, 4, 1)
+	for stage := range uint8(3) {
+		township.Do(command.AlertEscalate, state.AlertChange{ID: sos, Stage: stage + 1})
+	}
+	r.run(time.Minute)
+	if rows := r.situation(county).Queue.Total; rows != 3 {
+		t.Fatalf("the county's queue has %d rows, want the two reports and the SOS", rows)
+	}
+	want(county, 4, 1)
+
+	r.report(county, r.incidentOf(county, atBoth), counts{"trapped": 5}, "")
+	want(city, 3, 2)
+}
+
+func TestHeadCountsForOrdersCountOnce(t *testing.T) {
+	r := newRegion(t)
+	order := func(name string, moved map[fusion.Number]int, list ...fusion.Number) {
+		x := state.RollCall{ID: fusion.ID{}.Derive(name), Group: fusion.NewNumber(county, 1500), Lines: 1,
+			Start: state.MillisOf(r.Now), Order: "撤离"}
+		for _, unit := range list {
+			x.Called = append(x.Called, state.RollEntry{Unit: unit, State: state.RollWaiting})
+		}
+		r.Sites[county].DoAs(x.ID, command.RollCallSet, x)
+		for unit, n := range moved {
+			r.Sites[county].Do(command.OrderConfirm, state.OrderConfirmation{Order: x.ID,
+				Entries: []state.RollEntry{{Unit: unit, How: state.RollBySignature, Moved: n, Counted: 1}}})
+		}
+		r.run(time.Minute)
+	}
+	r.Sites[county].Do(command.GroupSet, state.Group{Number: fusion.NewNumber(county, 1500), Name: "各村",
+		Kind: state.TalkGroup, Precedence: fusion.Routine})
+	head, deputy, neighbour := r.addPerson(river, 2001), r.addPerson(river, 2002), r.addPerson(river, 2003)
+	want := func(moved int) {
+		t.Helper()
+		r.want(county, fmt.Sprint("river: calls=0 moved=", moved), "hill: calls=0", "county: calls=0",
+			fmt.Sprint(": calls=0 moved=", moved))
+	}
+	order("first", map[fusion.Number]int{head: 35}, head, deputy)
+	want(35)
+	items := r.situation(county).Items
+	hasCount := func(x wire.SituationItem) bool { return x.Kind == "order" && x.Figures["moved"] == 35 }
+	if !slices.ContainsFunc(items, hasCount) {
+		t.Errorf("no order has the head count: %+v", items)
+	}
+	order("again", map[fusion.Number]int{deputy: 36}, head, deputy)
+	want(36)
+	order("next village", map[fusion.Number]int{neighbour: 10}, neighbour)
+	want(46)
+	r.answer(river, r.warn(), "331124101", state.Statement{Moved: new(40)})
+	want(46)
+	r.report(river, fusion.ID{}, counts{"moved": 50}, "")
+	want(50)
 }

@@ -27,6 +27,14 @@ type OpenCalls struct {
 	Count   int    `cbor:"1,keyasint"`
 	Untaken int    `cbor:"2,keyasint,omitempty"`
 	Since   Millis `cbor:"3,keyasint,omitempty"` // when the oldest came
+	// First has the most urgent ones, so that a site above can tell which of them it lacks.
+	First []OpenCall `cbor:"4,keyasint,omitempty"`
+}
+
+// OpenCall is one of a site's open calls for help.
+type OpenCall struct {
+	Keys    []uint64 `cbor:"1,keyasint"` // a matter at another site that has one of these is the same call
+	Untaken bool     `cbor:"2,keyasint,omitempty"`
 }
 
 // ProblemLine is a line of a site's list of problems, as the sites above get it.
@@ -69,6 +77,8 @@ const (
 	MaxProblemLine   = 240 // octets in each language
 	MaxLinkBearers   = 4   // that are up, and as many that are down
 	MaxConditionWord = 32  // octets of a problem, a state or a bearer
+	MaxOpenCalls     = 100 // in OpenCalls.First
+	MaxCallKeys      = 4
 )
 
 // Condition returns a site's last condition. It is zero if none has come.

@@ -136,7 +136,9 @@ func CheckCondition(x state.Condition) error {
 			state.IsDate(l.Since)
 	}
 	if n := x.Calls; n != nil {
-		ok = ok && n.Untaken >= 0 && n.Untaken <= n.Count && n.Count <= maxCalls && state.IsDate(n.Since)
+		ok = ok && n.Untaken >= 0 && n.Untaken <= n.Count && n.Count <= maxCalls && state.IsDate(n.Since) &&
+			len(n.First) <= min(n.Count, state.MaxOpenCalls) &&
+			!slices.ContainsFunc(n.First, func(call state.OpenCall) bool { return len(call.Keys) > state.MaxCallKeys })
 	}
 	var seen tree.Set
 	for _, l := range x.Links {

@@ -1,0 +1,55 @@
+package queue
+
+import (
+	"cmp"
+	"encoding/binary"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/matter"
+)
+
+// OwnCalls tells the sites above of the open calls for help of this site's own people. It is nil if there are none.
+func OwnCalls(r kv.Source, self fusion.Site) *state.OpenCalls {
+	calls := matter.OwnCalls(r, self)
+	if calls == nil {
+		return nil
+	}
+	for _, m := range matter.Major(r, "", kv.NoLimit) {
+		isOurs := cmp.Or(m.Lead().Unit.Site(), self) == self
+		if isOurs && m.Kind.RisksLife() && m.Exercise == "" && len(calls.First) < state.MaxOpenCalls {
+			keys := CallKeys(r, m)
+			calls.First = append(calls.First,
+				state.OpenCall{Keys: keys[:min(len(keys), state.MaxCallKeys)], Untaken: m.State == matter.Waiting})
+		}
+	}
+	return calls
+}
+
+// CallKeys returns what a matter shares with the same one at another site: its person, its reports' threads, and its
+// alerts, the latest first. Each key is the end of an ID, since only that much of a carrier's ID names its person.
+func CallKeys(r kv.Source, m matter.Matter) (keys []uint64) {
+	add := func(id fusion.ID) {
+		if key := binary.BigEndian.Uint64(id[len(id)-8:]); !id.IsZero() && !slices.Contains(keys, key) {
+			keys = append(keys, key)
+		}
+	}
+	chain, _ := kv.Get[state.ReportChain](r, state.ChainKey(m.Incident))
+	add(cmp.Or(chain.Thread, chain.Draft, m.About)) // the first draft's ID becomes the thread's
+	for _, p := range slices.Backward(m.Parts) {
+		switch p.Object {
+		case matter.AlertObject:
+			add(p.ID)
+		case matter.ReportObject:
+			if report, _ := kv.Get[state.Report](r, state.ReportKey(p.ID)); report.Site != 0 {
+				add(report.Thread)
+				for _, source := range report.Sources {
+					add(source.Thread)
+				}
+			}
+		}
+	}
+	return keys
+}
