@@ -13,19 +13,25 @@ import (
 
 // OwnCalls tells the sites above of the open calls for help of this site's own people. It is nil if there are none.
 func OwnCalls(r kv.Source, self fusion.Site) *state.OpenCalls {
-	calls := matter.OwnCalls(r, self)
-	if calls == nil {
-		return nil
-	}
+	var calls state.OpenCalls
 	for _, m := range matter.Major(r, "", kv.NoLimit) {
-		isOurs := cmp.Or(m.Lead().Unit.Site(), self) == self
-		if isOurs && m.Kind.RisksLife() && m.Exercise == "" && len(calls.First) < state.MaxOpenCalls {
+		lead, untaken := m.Lead(), m.State == matter.Waiting
+		if !m.Kind.RisksLife() || m.Exercise != "" || cmp.Or(lead.Unit.Site(), self) != self {
+			continue
+		}
+		calls.Count, calls.Since = calls.Count+1, state.Earliest(calls.Since, max(lead.Since, 0))
+		if untaken {
+			calls.Untaken++
+		}
+		if len(calls.First) < state.MaxOpenCalls {
 			keys := CallKeys(r, m)
-			calls.First = append(calls.First,
-				state.OpenCall{Keys: keys[:min(len(keys), state.MaxCallKeys)], Untaken: m.State == matter.Waiting})
+			calls.First = append(calls.First, state.OpenCall{Keys: keys[:min(len(keys), state.MaxCallKeys)], Untaken: untaken})
 		}
 	}
-	return calls
+	if calls.Count == 0 {
+		return nil
+	}
+	return &calls
 }
 
 // CallKeys returns what a matter shares with the same one at another site: its person, its reports' threads, and its

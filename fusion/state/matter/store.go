@@ -138,25 +138,6 @@ func Major(r kv.Source, after string, limit int) []Matter {
 	return listed(r, majorKey(), majorKey().Text(after+"\x00"), kv.Ascending, limit)
 }
 
-// OwnCalls counts the open calls for help of a site's own people, for the sites above. It is nil if there are none.
-func OwnCalls(r kv.Source, self fusion.Site) *state.OpenCalls {
-	var calls state.OpenCalls
-	for _, m := range Major(r, "", kv.NoLimit) {
-		lead := m.Lead()
-		if from := lead.Unit.Site(); !m.Kind.RisksLife() || m.Exercise != "" || (from != 0 && from != self) {
-			continue
-		}
-		calls.Count, calls.Since = calls.Count+1, state.Earliest(calls.Since, max(lead.Since, 0))
-		if m.State == Waiting {
-			calls.Untaken++
-		}
-	}
-	if calls.Count == 0 {
-		return nil
-	}
-	return &calls
-}
-
 // Minor lists the minor matters of an exercise, or the real ones.
 func Minor(r kv.Source, exercise string, limit int) []Matter {
 	return listed(r, minorKeyOf(exercise), nil, kv.Ascending, limit)
