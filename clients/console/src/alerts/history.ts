@@ -32,7 +32,7 @@ export const takenWords = (user?: string): string => t('queue.taken', { by: user
 
 /** What came, whom it climbed to, and who took it. */
 export function historyOf(a: Alert): Step[] {
-  const [{ nameOf }, id] = [useRecord(), `alert-${a.id}`]
+  const [{ nameOf, positions }, id] = [useRecord(), `alert-${a.id}`]
   const [pressed, byPerson] = [a.pressed ?? a.raised, !a.carries && !ofZone(a)]
   const began = a.carries ? 'alerts.carried' : ofZone(a) ? 'alerts.zone_raised' : 'alerts.raised'
   return some<Step>(
@@ -43,6 +43,6 @@ export function historyOf(a: Alert): Step[] {
       ({ at, text: t('alerts.asked', { site: siteName(site) }) + (had ? '' : t('alerts.no_answer')), testid: `${id}-way` })),
     a.state === 'raised' && a.stage >= TELEPHONES && { text: t('alerts.telephones') },
     a.state === 'acknowledged'
-      && { at: a.acked_at, text: dotted(takenWords(a.acked_by), !!a.acked_position && nameOf(a.acked_position)) },
+      && { at: a.acked_at, text: dotted(takenWords(a.acked_by), positions.get(a.acked_position ?? 0)?.name) },
   )
 }

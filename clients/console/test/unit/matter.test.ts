@@ -188,3 +188,13 @@ it('stands once on the hand-over sheet, with its present taker', async () => {
   expect(at('handover-matters').textContent).toMatch(/求救.*wang 已接手 · 水到胸口了 · 车被冲进河里/s)
   expect(at('handover').textContent.match(/10002|水到胸口了/g)).toEqual(['10002', '水到胸口了'])
 })
+
+it('names the taker’s position, but gives no number for one of another site', async () => {
+  useRecord().positions.set(10901, { number: 10901, name: '值班席' } as Position)
+  raise({ acked_position: 10901 })
+  await serve([sos])
+  expect(at('matter').textContent).toContain('已接手 · 值班席')
+  raise({ acked_by: 'zhou@3', acked_position: 30901 })
+  await serve([{ ...sos, taken_by: 'zhou@3' }])
+  expect(at('matter').textContent).not.toContain('30901')
+})
