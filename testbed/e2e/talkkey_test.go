@@ -184,7 +184,9 @@ func (d *deskPage) missesNoOwnCall(b *bench, dispatcher *peer.API, worker person
 	d.saveScreenshot("calls")
 	d.click("nav-positions")
 	d.click("position-leave")
-	d.until(element("handover-missed"))
-	d.wantValue(element("handover-missed")+`.innerText.match(/u\d+/g)`, worker.name)
+	// The worker's SOS is still open, so the call has joined its matter.
+	d.until(element("handover-matters") + `?.innerText.includes('未接来电')`)
+	d.wantValue(element("handover-matters")+`.innerText.match(/求救 · u\d+/g)`, "求救 · "+worker.name)
+	d.wantValue(element("handover-missed"), "null")
 	d.saveScreenshot("handover")
 }

@@ -32,8 +32,8 @@ const calls = computed(() => gathered.value.filter((p) => p.object === 'call'))
     {{ stamp(p.since) }} · {{ senderOf(p) }}：{{ wordsOf(p) }}
   </HandoverPart>
   <HandoverPart
-    v-slot="{ row: p }" icon="phone" level="warn" :title="$t('calls.missed_n', { n: calls.length })" :rows="calls"
-    :none="queue.failed ? '…' : $t('handover.no_missed')" data-testid="handover-missed"
+    v-if="calls.length" v-slot="{ row: p }" icon="phone" level="warn" :rows="calls" none=""
+    :title="$t('calls.missed_n', { n: calls.length })" data-testid="handover-missed"
   >
     {{ stamp(p.since) }} · {{ senderOf(p) }}
   </HandoverPart>
