@@ -138,6 +138,25 @@ func TestTakingAMatterTakesEachOfItsPartsThatWasSeen(t *testing.T) {
 	wantReply(t, d.House, d.dora, "GET /alerts", "", 200, `"result":"已救出"`)
 }
 
+func TestAnEndedMatterLeavesNoTextToSignFor(t *testing.T) {
+	d := newDutyDesk(t, 0)
+	d.Do(command.AlertRaise, state.Alert{Unit: aliceUnit})
+	write := func(text string) fusion.ID {
+		return d.Do(command.MessagePost, state.Message{From: aliceUnit, To: []fusion.Number{state.DutyRoom(aliceUnit)},
+			DutyRoom: true, Text: text})
+	}
+	taken := write("我在桥头小卖部二楼")
+	wantReply(t, d.House, d.dora, "GET /messages?to=18001&unsigned=1", "", 200, taken.String())
+	d.do("take", d.wantOne(matter.Waiting, ""), "", 200, "")
+	ended := write("老人腿受伤")
+	d.do("end", d.wantOne(matter.Taken, "dora"), `,"result":"已救出"`, 200, "")
+	for _, id := range []fusion.ID{taken, ended} {
+		wantReply(t, d.House, d.dora, "GET /messages/"+id.String()+"/receipts", "", 200, `"state":"signed"`)
+	}
+	wantReply(t, d.House, d.dora, "GET /messages?to=18001&unsigned=1", "", 200, `"items":[]`)
+	wantReply(t, d.House, d.dora, "GET /me/inbox?pressing=1", "", 200, `"items":[]`)
+}
+
 func TestOnlyItsCallerAndTheDispatchersSeeAMatter(t *testing.T) {
 	d := newDutyDesk(t, 0)
 	alice, bob := login(t, d.House, "alice"), login(t, d.House, "bob")

@@ -28,6 +28,9 @@ func (s *survey) message(m state.Message) Item {
 	}
 	var reached state.ReceiptState
 	it.Recipient, reached = s.progress(m)
+	if m.IsSignedByTaking() && m.ReadAtDesk() && s.vis.SeesAll() { // a colleague may have taken it
+		reached = state.Signed
+	}
 	it.Confirmed = reached >= state.Signed
 	it.Confirm = m.Sign && !it.Confirmed
 	it.Waits = it.Confirm || reached < s.enough(it)

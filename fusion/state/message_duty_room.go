@@ -66,6 +66,12 @@ func (m Message) ReadAtDesk() bool {
 	return reader != nil && *reader != ""
 }
 
+// IsSignedByTaking reports whether the dispatcher who takes a text thereby signs for the whole duty room. An order is
+// confirmed by each one on its list.
+func (m Message) IsSignedByTaking() bool {
+	return m.Sign && m.DutyRoom && m.DeskReader() != nil && m.Order.IsZero()
+}
+
 // UnreadTexts returns at most limit of AllUnreadTexts, beginning after the message with that Seq.
 func (v *View) UnreadTexts(after uint64, limit int) ([]Message, error) {
 	return kv.Ask(v.r, func(r kv.Source) (out []Message) {

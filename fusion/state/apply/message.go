@@ -298,6 +298,10 @@ func (c *Change) AddReceipt(x state.ReceiptChange) error {
 	if err != nil {
 		return err
 	}
+	if x.State >= state.Read && c.signsByTaking(m) {
+		x.State = state.Signed
+		c.excuseDesks(m)
+	}
 	if x.State <= r.State {
 		return nil
 	}

@@ -170,11 +170,34 @@ func (c *Change) readAtDesk(m state.Message, r state.ReceiptState) {
 	if reader, _ := kv.Get[state.User](c, table.User.Named(c.Cmd.By)); r < state.Read || !reader.Dispatches() {
 		return
 	}
-	c.MarkRead(m, c.Cmd.By)
+	c.markRead(m, c.Cmd.By)
 }
 
-// MarkRead notes the first dispatcher who has read a message.
-func (c *Change) MarkRead(m state.Message, by string) {
+// signsByTaking reports whether the command's author, by reading a text, signs for it in the name of all desks.
+func (c *Change) signsByTaking(m state.Message) bool {
+	if !m.IsSignedByTaking() || !state.IsUpgraded(c) {
+		return false
+	}
+	reader, _ := kv.Get[state.User](c, table.User.Named(c.Cmd.By))
+	return reader.Dispatches()
+}
+
+// excuseDesks notes that no position or dispatcher has to sign for a message any more.
+func (c *Change) excuseDesks(m state.Message) {
+	for _, to := range m.To {
+		if state.KindOf(c, to) == "position" || c.isDispatchersUnit(to) {
+			c.Delete(table.Unsigned.Of(to).U64(m.Seq))
+		}
+	}
+}
+
+// MarkReadElsewhere notes that another site's dispatcher has read a message for our desks.
+func (c *Change) MarkReadElsewhere(m state.Message, by string) {
+	c.excuseDesks(m)
+	c.markRead(m, by)
+}
+
+func (c *Change) markRead(m state.Message, by string) {
 	if m.Plea == nil { // reading a plea doesn't open its thread, since it has its own button
 		c.forgetUnopened(m)
 	}

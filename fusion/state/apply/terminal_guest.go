@@ -100,7 +100,7 @@ func (c *Change) takeHostsReading(m state.Message, x receiptOp, from fusion.Site
 		return false
 	}
 	if last := x.Steps[len(x.Steps)-1]; last.State >= state.Read {
-		c.MarkRead(m, state.ForeignName(last.By, from))
+		c.markRead(m, state.ForeignName(last.By, from))
 	}
 	return true
 }

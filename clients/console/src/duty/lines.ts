@@ -7,6 +7,7 @@ import { i18n } from '../i18n'
 import { confirmed, groupsOf, how, missing, totalsOf } from '../groups/orders'
 import { levelText, overdueText } from '../ledger/lines'
 import { textOf } from '../messages/text'
+import { isTakenAtDesk } from '../record/inbox'
 import { useRecord } from '../record/store'
 import { nameWithSite } from '../sites/person'
 import { clock, day, span, stamp } from '../ui/time'
@@ -89,7 +90,7 @@ function messageText(m: Message, receipts: Receipt[]): string {
   const words = `${nameOf(m.from)} → ${m.to.map(nameOf).join('、')}：${textOf(m) || t('messages.files')}`
   const mark = m.plea ?? m.unclear
   const summary = mark ? `${words} · ${readerText(mark.read_by)}` : words
-  if (!m.sign) return summary // nobody has to sign for it
+  if (!m.sign || isTakenAtDesk(m)) return summary // nobody has to sign for it
   const signed = receipts.filter((r) => r.message === m.id && r.state === 'signed')
   const names = signed.map((r) => `${nameOf(r.recipient)} ${clock(r.steps.find((s) => s.state === 'signed')?.at ?? m.at)}`).join('、')
   return `${summary} · ${signed.length ? t('duty.signed', { n: signed.length, names }) : t('duty.unsigned')}`

@@ -17,7 +17,7 @@ import { post, WireError } from '../wire/http'
 import { newID } from '../wire/id'
 import type { Attachment, HeldMessage, Message, Num, Precedence, Receipt, ReceiptState } from '../wire/types'
 import { isOrdinary, receiptStates, type ShownMessage } from './message'
-import { readerOf, waitsForReader } from '../record/inbox'
+import { isTakenAtDesk, readerOf, waitsForReader } from '../record/inbox'
 import { isProvisional } from '../record/provisional'
 import { keepUnsent } from './unsent'
 import type { Writing } from './writing'
@@ -152,12 +152,14 @@ export const useMessages = defineStore('messages', () => {
   const threadName = (n: Num) => (isEndedGroup(n) ? i18n.global.t('messages.ended_group') : record.nameOf(n))
   /** Addressed to us, our position, or a group. Other positions' messages are theirs to read. */
   const concernsUs = (m: Message) => m.to.some((t) => ownNumbers.value.includes(t) || record.groups.has(t) || isEndedGroup(t))
-  const lacksReadReceipt = (m: Message) => !isMine(m) && concernsUs(m) && !reached(receiptOf(m, recipientOf(m)), 'read')
+  /** What one dispatcher has taken is settled for all of them. */
+  const lacks = (m: Message, s: ReceiptState) =>
+    !isMine(m) && !(isTakenAtDesk(m) && session.has('talk_anywhere')) && !reached(receiptOf(m, recipientOf(m)), s)
+  const lacksReadReceipt = (m: Message) => concernsUs(m) && lacks(m, 'read')
   /** Messages whose read receipt was sent from here. The record may not have it yet. */
   const markedRead = reactive(new Set<string>())
   const unread = (m: ShownMessage) => !m.held && !markedRead.has(m.id) && lacksReadReceipt(m)
-  const mustSign = (m: ShownMessage) =>
-    !m.held && !!m.sign && !isMine(m) && !reached(receiptOf(m, recipientOf(m)), 'signed')
+  const mustSign = (m: ShownMessage) => !m.held && !!m.sign && lacks(m, 'signed')
   const unreadCount = (n: Num) => (threads.value.get(n) ?? []).filter(unread).length
   const unsigned = computed(() => [...record.messages.values()].filter((m) => !m.expired && mustSign(m) && m.to.some((t) => ownNumbers.value.includes(t))))
 

@@ -2,6 +2,7 @@ import { useDeliveries } from '../delivery/store'
 import { textOf } from '../messages/text'
 import { usePlans } from '../plans/store'
 import { useQueue } from '../queue/store'
+import { isTakenAtDesk } from '../record/inbox'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { title } from '../situation/words'
@@ -66,7 +67,7 @@ export function toSign(list: Message[], position: Position): Message[] {
   const asksUs = (m: Message) => m.to.some((to) => own.some((n) => to === n || record.members.has(`${to}/${n}`)))
   const signedByUs = (m: Message) => own.some((n) => record.receipts.get(m.id)?.get(n)?.state === 'signed'
     || record.rollcalls.get(m.order ?? '')?.called.some((e) => e.unit === n && e.state === 'answered'))
-  return list.filter((m) => !sentByUs(m) && asksUs(m) && !signedByUs(m) && !isListed(m))
+  return list.filter((m) => !sentByUs(m) && asksUs(m) && !signedByUs(m) && !isTakenAtDesk(m) && !isListed(m))
 }
 
 /** The names of those who haven't signed for a message, or haven't got one that needs no signature. */

@@ -14,6 +14,9 @@ export const hereSince = (written: number, came = 0): number => Math.max(written
 /** The dispatcher who first read a plea, an unclear text or a text from outside. */
 export const readerOf = (m?: Message): string | undefined => (m?.plea ?? m?.unclear ?? m?.outside)?.read_by
 
+/** Whether a dispatcher has taken a text for the duty room. No desk has to sign for it then. */
+export const isTakenAtDesk = (m: Message): boolean => !!m.duty_room && !m.order && !!readerOf(m)
+
 /**
  * Whether a message needs a human, and no dispatcher has read it. A text from outside that was understood has
  * routine precedence, and needs no reader.

@@ -12,7 +12,7 @@ import { useLink } from '../session/link'
 import { overtakingAlerts } from './behind'
 import { DirectoryChanges } from './directory'
 import { inBook, isDutyRoom, siteOf } from './find'
-import { STANDS_MS, askInbox, waitingMessages, waitsForReader } from './inbox'
+import { STANDS_MS, askInbox, isTakenAtDesk, waitingMessages, waitsForReader } from './inbox'
 import { labelOf } from './label'
 import { LOAD_AGAIN_MS, failures as runJobs, mayPass as isTransient, type Failure, type Job } from './jobs'
 import { Resume } from './resume'
@@ -116,7 +116,7 @@ export const useRecord = defineStore('record', () => {
   function mustStay(m: Message): boolean {
     const { unit, position } = useSession()
     const hasToSign = (n: Num) => (n === unit || n === position?.number) && receipts.get(m.id)?.get(n)?.state !== 'signed'
-    return waitsForReader(m) || (!!m.sign && !m.expired && m.to.some(hasToSign))
+    return waitsForReader(m) || (!!m.sign && !m.expired && !isTakenAtDesk(m) && m.to.some(hasToSign))
   }
 
   /** The event omits `exercise` if none is running. */

@@ -222,3 +222,12 @@ it('sounds a flash message for three days from its arrival, whatever its date', 
   await receive({ ...message('flash'), id: 'b', came: 10 * day }, 2)
   expect(useMessages().flashes.map((m) => m.id)).toEqual(['a'])
 })
+
+it('asks for no signature once a dispatcher has taken a text for the duty room', async () => {
+  useSession().me!.rights = ['talk_anywhere']
+  const text = { ...message('immediate'), to: [10001], sign: true, unclear: { read_by: 'wang' } }
+  await receive({ ...text, duty_room: true })
+  expect([useOwnMessageMatters().rows(), useMessages().unreadCount(10002)]).toEqual([[], 0])
+  await receive({ ...text, id: 'b' }, 2) // its writer wants this user's own signature
+  expect(useMessages().unsigned.map((m) => m.id)).toEqual(['b'])
+})

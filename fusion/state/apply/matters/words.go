@@ -65,7 +65,7 @@ func noteTakersReading(c *apply.Change, b *matter.Book, r state.Receipt) {
 		return
 	}
 	if words, there := kv.Get[state.Message](c, table.Message.OfID(r.Message)); there && words.WaitsForReader() {
-		c.MarkRead(words, m.TakenBy)
+		c.MarkReadElsewhere(words, m.TakenBy)
 		words, _ = kv.Get[state.Message](c, table.Message.OfID(r.Message))
 		b.Follow(state.Event{Type: "message", Data: words})
 	}
