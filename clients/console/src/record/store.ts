@@ -98,6 +98,7 @@ export const useRecord = defineStore('record', () => {
       else if (ev.data) table.set(key, ev.data)
     }
     if (ev.type === 'receipt' && ev.data) storeReceipt(ev.data)
+    if (ev.type === 'roll_call' && ev.data) markText(ev.data)
     if (ev.type === 'carriage' && ev.data) storeCarriage(ev.data)
     if (ev.type === 'group' && useSession().has('see_status')) loadEditsSoon()
     if (ev.type === 'position' && ev.data) followOwnPosition(ev.data)
@@ -110,6 +111,12 @@ export const useRecord = defineStore('record', () => {
       for (const id of trim(messages, KEEP_MESSAGES, mustStay)) receipts.delete(id)
     }
     for (const w of watchers) w(ev)
+  }
+
+  /** Another site's text comes before its order. The server then marks it without an event. */
+  function markText(r: RollCall): void {
+    const m = messages.get(r.message ?? '')
+    if (m && r.order && !m.order) messages.set(m.id, { ...m, order: r.id })
   }
 
   /** No chatter pushes out a message that waits for a dispatcher, or for this user's signature. */

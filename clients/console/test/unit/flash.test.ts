@@ -1,5 +1,6 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { useOrderMatters } from '../../src/groups/matters'
 import { useMatterRows } from '../../src/matter/matters'
 import { useOutside } from '../../src/messages/outside'
 import { useOwnMessageMatters } from '../../src/messages/own_matters'
@@ -230,4 +231,20 @@ it('asks for no signature once a dispatcher has taken a text for the duty room',
   expect([useOwnMessageMatters().rows(), useMessages().unreadCount(10002)]).toEqual([[], 0])
   await receive({ ...text, id: 'b' }, 2) // its writer wants this user's own signature
   expect(useMessages().unsigned.map((m) => m.id)).toEqual(['b'])
+})
+
+it('gives another site’s order one row, although its text comes first', async () => {
+  useSession().me!.rights = ['talk_anywhere']
+  setServerTime(2)
+  await receive({ ...message('flash'), from: 20001, sign: true })
+  const called = [{ unit: 10002, state: 'waiting' }]
+  const order = { id: 'o', message: 'a', order: '溃堤', site: 2, group: 10100, by: 'wu@2', start: 1, called }
+  handlers.event({ t: 'event', seq: 2, at: 1, type: 'roll_call', key: 'o', data: order })
+  const hide = showQueue(useOwnMessageMatters, useOrderMatters)
+  expect(everyAt('matter').map((row) => row.textContent)).toEqual([expect.stringMatching(/^撤离令 · .*溃堤/s)])
+  await vi.advanceTimersByTimeAsync(1)
+  at('outside-read').click()
+  await vi.advanceTimersByTimeAsync(1)
+  expect(everyAt('matter').map((row) => row.textContent)).toEqual([expect.stringMatching(/^撤离令 · 二组/)])
+  hide()
 })
