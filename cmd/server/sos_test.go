@@ -145,7 +145,7 @@ func (s *sosScene) checkSOSWithoutGroup() {
 		s.desk.Until(s.ctx, `document.activeElement.dataset.testid === 'message-input'`))
 	s.must(s.desk.Click(s.ctx, "alert-"+first.ID.String()+"-ack"), s.awaitSOSState("confirmed"))
 	taken := time.UnixMilli(int64(s.awaitAlert(0).AckedAt)).In(fusion.Beijing())
-	s.awaitPhoneText("sos", "值班员已接手 "+taken.Format("15:04"))
+	s.awaitPhoneText("sos", "已接手 "+taken.Format("15:04"))
 	s.must(s.phone.Until(s.ctx, `!document.querySelector('[data-testid="undo"]')`))
 
 	s.pressSOS("sent")
@@ -154,7 +154,7 @@ func (s *sosScene) checkSOSWithoutGroup() {
 	pressed := time.UnixMilli(int64(first.Raised)).In(fusion.Beijing())
 	awaitText(s.t, s.desk, fmt.Sprintf(`[data-testid="alert-%s"]`, second.ID), pressed.Format("15:04")+" 发出求救")
 	s.call(http.MethodPost, "/alerts/"+second.ID.String()+"/clear", nil)
-	s.awaitPhoneText("sos", "值班员已结束")
+	s.awaitPhoneText("sos", "已结束您的求救")
 }
 
 // The desk calls the alert's sender, whose page answers.
@@ -192,7 +192,7 @@ func (s *sosScene) checkSOSOffline() {
 	s.awaitPhoneText("ptt", "紧急呼叫")
 	s.must(s.phone.MouseUp(s.ctx, "emergency"))
 	s.call(http.MethodPost, "/alerts/"+again.ID.String()+"/clear", wire.AlertDeed{Presses: again.Presses})
-	s.awaitPhoneText("sos", "值班员已结束")
+	s.awaitPhoneText("sos", "已结束您的求救")
 	s.must(s.phone.Until(s.ctx, `!document.querySelector('[data-testid="end-emergency"]')`),
 		s.phone.Click(s.ctx, "sos-close"), s.phone.Click(s.ctx, "regrouped"))
 	s.must(s.phone.Until(s.ctx, `!document.querySelector('[data-testid="regrouped"]')`))
