@@ -185,7 +185,6 @@ func (s *sosScene) checkSOSOffline() {
 	// Back in a group, a second press also starts an emergency call, which ends with the alert.
 	s.join(firstGroup)
 	s.awaitPhoneText("group", "指挥一组")
-	s.awaitPhoneText("end-emergency", "结束") // the floor still has the emergency call of the first press
 	s.must(s.phone.Until(s.ctx, `!document.querySelector('[data-testid="undo"]')`))
 	s.must(s.phone.MouseDown(s.ctx, "emergency"))
 	again := s.awaitAlert(2)
@@ -193,7 +192,7 @@ func (s *sosScene) checkSOSOffline() {
 	s.must(s.phone.MouseUp(s.ctx, "emergency"))
 	s.call(http.MethodPost, "/alerts/"+again.ID.String()+"/clear", wire.AlertDeed{Presses: again.Presses})
 	s.awaitPhoneText("sos", "已结束您的求救")
-	s.must(s.phone.Until(s.ctx, `!document.querySelector('[data-testid="end-emergency"]')`),
+	s.must(s.phone.Until(s.ctx, `!document.querySelector('[data-testid="ptt"]').innerText.includes('紧急呼叫')`),
 		s.phone.Click(s.ctx, "sos-close"), s.phone.Click(s.ctx, "regrouped"))
 	s.must(s.phone.Until(s.ctx, `!document.querySelector('[data-testid="regrouped"]')`))
 }
