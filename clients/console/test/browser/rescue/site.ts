@@ -67,11 +67,16 @@ export class Site {
     await system('PUT', '/units/10302', { number: 10302, name: '值班员', kind: 'person' })
     const user = (name: string, unit: number) => security<{ password: string }>('PUT', `/users/${name}`, { user: { name, unit, roles: ['dispatcher'] } })
     const { password } = await user('liqiang', LEADER)
-    this.colleague = () => this.login('liqiang', password)
     this.dispatcher = await this.login('zhiban', (await user('zhiban', 10302)).password)
     const link = async (by: Call, what: object) => `${this.node.url}/m#${(await by<{ code: string }>('POST', '/phones/invitations', what)).code}`
     this.teamLink = await link(this.dispatcher, { groups: [RESCUE, SHELTER] })
-    this.leaderLink = await link(security, { user: 'liqiang' })
+    const inviteLeader = async () => { this.leaderLink = await link(security, { user: 'liqiang' }) }
+    await inviteLeader()
+    this.colleague = async () => {
+      const call = await this.login('liqiang', password)
+      await inviteLeader() // the first log-in changes the password, which ends earlier invitations
+      return call
+    }
   }
 
   /** Replaces the auditor's first password, so that a page can log in. */
