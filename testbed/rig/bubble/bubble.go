@@ -14,8 +14,7 @@ var process struct {
 	processors int // before the first of these bubbles
 }
 
-// Test is like synctest.Test, but on one processor. In Go 1.26 the race detector can crash when two
-// processors fire timers of one bubble (a test in virtual time) at once.
+// Test is like synctest.Test, but on one processor. A bubble is a test in virtual time.
 func Test(t *testing.T, f func(*testing.T)) {
 	t.Helper()
 	enter()
