@@ -59,6 +59,8 @@ func TestAnyNodeDeletesWhatHasEndedWhileADeviceWasAway(t *testing.T) {
 	r.appOf(bob).alert()
 	alert, p := r.raised("911"), r.pack(wire.TAKRequest{Unit: alice})
 	a := r.join(p)
+	a.await("安置点") // the record notes what was sent, which may not have come yet
+	a.await(cot.Alert)
 	r.until("the record knows what the device has", func() bool {
 		items, _ := state.Find(r.Record, (*state.View).TAKItems, p.ID)
 		return len(items) == 2
