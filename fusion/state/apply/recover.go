@@ -105,6 +105,13 @@ func (c *Change) dismissNodes(r state.Recovery) {
 		if n.Role == was.Role && n.Wish == was.Wish && n.Key == was.Key {
 			continue
 		}
-		c.saveNode(n)
+		c.SaveNode(n)
 	}
+}
+
+// SaveNode stores a node with a new revision.
+func (c *Change) SaveNode(n state.Node) {
+	n.Revision = c.NextSeq()
+	c.Save(table.Node.Named(n.ID), n)
+	c.Emit("node", n.ID, n)
 }

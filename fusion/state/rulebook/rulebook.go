@@ -9,6 +9,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/apply/logins"
 	"github.com/guantong-net/guantong/fusion/state/apply/lookups"
 	"github.com/guantong-net/guantong/fusion/state/apply/matters"
+	"github.com/guantong-net/guantong/fusion/state/apply/nodes"
 	"github.com/guantong-net/guantong/fusion/state/apply/notices"
 	"github.com/guantong-net/guantong/fusion/state/apply/partners"
 	"github.com/guantong-net/guantong/fusion/state/apply/people"
@@ -44,7 +45,7 @@ var Current = apply.NewMachine(
 	apply.AuditSubject(),
 	apply.RecordSubject(),
 	apply.SiteSubject(),
-	apply.NodeSubject(),
+	nodes.Subject(),
 	apply.UnitSubject(),
 	apply.UserSubject(),
 	logins.Subject(),

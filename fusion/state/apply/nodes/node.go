@@ -1,4 +1,4 @@
-package apply
+package nodes
 
 import (
 	"crypto/sha256"
@@ -7,29 +7,32 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/state/refuse"
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// NodeSubject declares the site's nodes. A new node joins with a one-time token. Its role mirrors Raft's configuration,
+// Subject declares the site's nodes. A new node joins with a one-time token. Its role mirrors Raft's configuration,
 // and its wish is what an administrator has asked for: that it serves, is drained or is removed.
-func NodeSubject() Subject {
-	return Subject{
-		Commands: Commands{
-			command.NodeSet: OnCommand[state.Node]{Run: (*Change).setNode, Audit: "node.set", Class: Housekeeping},
-			command.NodeWish: OnCommand[state.NodeWishChange]{
-				Run: (*Change).wishNode, Audit: "node.wish", Class: Housekeeping,
+func Subject() apply.Subject {
+	return apply.Subject{
+		Commands: apply.Commands{
+			command.NodeSet: apply.OnCommand[state.Node]{Run: setNode, Audit: "node.set", Class: apply.Housekeeping},
+			command.NodeWish: apply.OnCommand[state.NodeWishChange]{
+				Run: wishNode, Audit: "node.wish", Class: apply.Housekeeping,
 			},
-			command.NodeAnnounce: OnCommand[state.NodeAddresses]{Run: (*Change).announceNode},
-			command.TokenAdd: OnCommand[state.JoinToken]{
-				Run: (*Change).addToken, Audit: "node.token", Class: Housekeeping,
+			command.NodeAnnounce: apply.OnCommand[state.NodeAddresses]{Run: announceNode},
+			command.TokenAdd: apply.OnCommand[state.JoinToken]{
+				Run: addToken, Audit: "node.token", Class: apply.Housekeeping,
 				UsesNew: func(t state.JoinToken) bool { return t.At != 0 },
 			},
-			command.TokenUse: OnCommand[state.TokenUse]{Run: (*Change).useToken, Audit: "node.join", Class: Housekeeping},
+			command.TokenUse: apply.OnCommand[state.TokenUse]{
+				Run: useToken, Audit: "node.join", Class: apply.Housekeeping,
+			},
 		},
-		Events: Events{"node": EventOf[state.Node]},
+		Events: apply.Events{"node": apply.EventOf[state.Node]},
 	}
 }
 
@@ -41,7 +44,7 @@ const (
 )
 
 // addToken stores a token, and deletes those that ended long ago.
-func (c *Change) addToken(t state.JoinToken) error {
+func addToken(c *apply.Change, t state.JoinToken) error {
 	c.Target = "token"
 	if len(t.Hash) != sha256.Size || t.Expires <= c.At() || t.Node != "" {
 		return refuse.Bad("bad_token", "a token has a SHA-256 hash and an end in the future")
@@ -69,7 +72,7 @@ func (c *Change) addToken(t state.JoinToken) error {
 }
 
 // useToken accepts a token once, and adds its node in the role joining.
-func (c *Change) useToken(u state.TokenUse) error {
+func useToken(c *apply.Change, u state.TokenUse) error {
 	c.Target = u.Node
 	if err := checkNode(u.Node, u.Address); err != nil {
 		return err
@@ -99,13 +102,13 @@ func (c *Change) useToken(u state.TokenUse) error {
 	}
 	t.Node = u.Node
 	c.Save(table.Token.Named(string(t.Hash)), t)
-	c.saveNode(state.Node{ID: u.Node, Address: u.Address, Key: u.Key, Role: state.NodeJoining, Since: c.At()})
+	c.SaveNode(state.Node{ID: u.Node, Address: u.Address, Key: u.Key, Role: state.NodeJoining, Since: c.At()})
 	return nil
 }
 
 // setNode records a node's role and address, which the leader reports from Raft's configuration. All other
 // fields stay.
-func (c *Change) setNode(n state.Node) error {
+func setNode(c *apply.Change, n state.Node) error {
 	c.Target = n.ID
 	if err := checkNode(n.ID, n.Address); err != nil {
 		return err
@@ -122,11 +125,11 @@ func (c *Change) setNode(n state.Node) error {
 	if !there {
 		n.Since = c.At()
 	}
-	c.saveNode(n)
+	c.SaveNode(n)
 	return nil
 }
 
-func (c *Change) wishNode(w state.NodeWishChange) error {
+func wishNode(c *apply.Change, w state.NodeWishChange) error {
 	c.Target = w.Node
 	if w.Wish != state.WishServe && w.Wish != state.WishDrain && w.Wish != state.WishRemove {
 		return refuse.Bad("bad_wish", "%q can be wished of no node", w.Wish)
@@ -150,12 +153,12 @@ func (c *Change) wishNode(w state.NodeWishChange) error {
 		return refuse.Conflict("node_leaving", "node %s is being removed", w.Node)
 	}
 	node.Wish = w.Wish
-	c.saveNode(node)
+	c.SaveNode(node)
 	return nil
 }
 
 // announceNode stores the addresses at which clients reach a node. If nothing has changed, there is no event.
-func (c *Change) announceNode(a state.NodeAddresses) error {
+func announceNode(c *apply.Change, a state.NodeAddresses) error {
 	c.Target = a.Node
 	if err := checkConsole(a.Console); err != nil {
 		return err
@@ -176,7 +179,7 @@ func (c *Change) announceNode(a state.NodeAddresses) error {
 		return nil
 	}
 	n.Console, n.Media = a.Console, a.Media
-	c.saveNode(n)
+	c.SaveNode(n)
 	return nil
 }
 
@@ -188,12 +191,6 @@ func checkConsole(origin string) error {
 		return refuse.Bad("bad_address", "a console's address is https://host:port, in small letters")
 	}
 	return nil
-}
-
-func (c *Change) saveNode(n state.Node) {
-	n.Revision = c.NextSeq()
-	c.Save(table.Node.Named(n.ID), n)
-	c.Emit("node", n.ID, n)
 }
 
 func checkNode(id, address string) error {
