@@ -181,7 +181,8 @@ article :deep(.head) { min-height: 0; }
   background: var(--panel);
 }
 /* Its size is fixed, so that nothing moves when somebody talks. */
-[data-part=talking] { flex: none; width: 9.5rem; contain: size; padding-block: .1rem; font-size: .7rem; }
+[data-part=talking] { flex: none; width: 9.5rem; padding-block: .1rem; font-size: .7rem; }
+@supports (contain: size) { [data-part=talking] { contain: size; } }
 .dark { height: 100vh; display: grid; place-content: center; text-align: center; gap: 1rem; background: var(--film); color: var(--dim); }
 .dark p { font-size: 1.2rem; }
 </style>
