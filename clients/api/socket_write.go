@@ -49,10 +49,7 @@ func (c *conn) putReady(first *[]byte, retry *time.Timer) bool {
 		return c.put(*first)
 	}
 	return c.corked(func() bool {
-		ok := c.put(*first)
-		for ok && len(c.out) > 0 {
-			ok = c.put(*<-c.out)
-		}
+		ok := c.put(*first) && c.putQueued()
 		select {
 		case <-c.live.wake:
 			return ok && c.putLive(retry)
@@ -60,6 +57,16 @@ func (c *conn) putReady(first *[]byte, retry *time.Timer) bool {
 			return ok
 		}
 	})
+}
+
+// putQueued sends what waits in the queue. Events and live state call it first, or they could overtake the welcome.
+func (c *conn) putQueued() bool {
+	for range len(c.out) {
+		if !c.put(*<-c.out) {
+			return false
+		}
+	}
+	return true
 }
 
 // corked makes one write of what put sends.
@@ -115,6 +122,9 @@ func (c *conn) putFrame(v any) bool {
 func (c *conn) putLive(retry *time.Timer) bool {
 	if !c.events.begun() {
 		return true // hello will send everything
+	}
+	if !c.putQueued() {
+		return false
 	}
 	vis, err := c.currentVisibility()
 	if err != nil {
@@ -194,6 +204,9 @@ func (c *conn) putEvents() bool {
 		c.hub.log.Warn("events cannot be sent", "error", err)
 		c.close(reasonEventsLost)
 		return true
+	}
+	if !c.putQueued() {
+		return false
 	}
 	for _, frame := range list {
 		if !c.put(frame) {
