@@ -28,7 +28,8 @@ type telephone struct {
 
 func (d *telephone) prepare(p *person) (string, error) {
 	d.person = p
-	return "alerts: {silent_page: 1s}\n", nil
+	// An order's call list would ring it too, and the handset follows only one call.
+	return "alerts: {silent_page: 1s}\nwarnings: {lines: 0}\n", nil
 }
 
 func (d *telephone) enrol(ctx context.Context) (err error) {
