@@ -26,11 +26,8 @@ type pages struct {
 // pageRow is a row of the desk's queue.
 type pageRow struct{ ID, Tone, Text string }
 
-// isDesksOwn reports whether a row only tells this desk's user of something: that the browser can notify them, or that
-// an order was called off.
-func (r pageRow) isDesksOwn() bool {
-	return r.ID == "notify" || strings.HasPrefix(r.Text, "解除撤离令")
-}
+// offersNotifications reports whether a row is the browser's offer to notify, which quotes a caller's name.
+func (r pageRow) offersNotifications() bool { return r.ID == "notify" }
 
 const (
 	readRows = `[...document.querySelectorAll('[data-testid="queue"] [data-testid="matter"]')].map((e) =>
@@ -121,7 +118,7 @@ func (v *sight) comparePage(rows []pageRow, s *subject, at int) (figure, what st
 	}
 	rows = slices.DeleteFunc(slices.Clone(rows), func(r pageRow) bool {
 		isIts := len(items) > 0 && r.ID == items[0].ID.String()
-		return !isIts && (isItem[r.ID] || r.isDesksOwn() || !strings.Contains(r.Text, s.mark))
+		return !isIts && (isItem[r.ID] || r.offersNotifications() || !strings.Contains(r.Text, s.mark))
 	})
 	m := &s.matters[at]
 	switch taker := m.shownTaker(); {
