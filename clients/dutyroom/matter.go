@@ -115,7 +115,7 @@ func (ms *Matters) Take(
 	return ms.after(ctx, by, m, errors.Join(err, ms.takeParts(ctx, by, request, m.Parts, news)))
 }
 
-// takeParts takes each part by its own command, so that its sender is told as usual. One that fails doesn't keep the
+// takeParts takes each part by its own command, so that its sender is told as usual. A failed part doesn't keep the
 // others waiting.
 func (ms *Matters) takeParts(
 	ctx context.Context, by *dispatch.Actor, request fusion.ID, parts []matter.Part, news int,

@@ -88,8 +88,8 @@ func movedOn(list []state.RollEntry) (people int) {
 	return people
 }
 
-// countedOrders lists the standing and the recent orders that have a head count. One that is both comes twice, which
-// sumOfLists counts once.
+// countedOrders lists the standing and the recent orders that have a head count. An order may come twice, and
+// sumOfLists counts it once.
 func (g *collector) countedOrders() (orders []state.RollCall, err error) {
 	standing, err := state.Collect(g.view.StandingOrders(g.out.Time))
 	recent, recentErr := state.Collect(g.view.RollCallsIn(state.RollCallSpan{From: max(g.out.Time-movedFor, 0)}))

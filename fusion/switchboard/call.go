@@ -80,7 +80,7 @@ func (c Call) record(now time.Time) state.CallRecord {
 	return r
 }
 
-// result names the call's outcome. Whatever may have left a caller without help is "missed", so that dispatchers call
+// result names the call's outcome. A call is "missed" if its caller may still need help, so that dispatchers call
 // back.
 func (c Call) result() string {
 	callerIsDispatcher := c.From.Unit == c.ByUnit
@@ -114,13 +114,13 @@ func (c Call) brokeOff() bool {
 type liveCall struct {
 	Call
 
-	// Who takes part.
+	// The call's parties.
 	calling, called *party         // the caller's line, and the line that was called, if any
 	ringing         []*party       // other lines that ring for it, such as the duty phone's
 	robot           Robot          // serves the call instead of a console, or nil
 	voicemail       *voicemailSeat // nil unless the caller is leaving a message
 
-	// What it is for, which decides whether it gets the last free line of a trunk.
+	// The call's purpose, which decides whether it gets the last free line of a trunk.
 	emergency *emergencyCall // for a call to an emergency number
 	test      bool           // its robot only tests the line
 	rollCall  bool           // it calls somebody for a roll-call

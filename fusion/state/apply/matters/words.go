@@ -11,8 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// What a caller writes to the duty room goes wherever their SOS has gone, since another site may be the one that helps.
-// It goes as an ordinary message, so it crosses thin links too.
+// A caller's texts to the duty room go wherever their SOS has gone, since another site may be the one that helps.
+// They go as ordinary messages.
 
 // sendWords sends a caller's messages to the sites above that have their SOS and lack them.
 func sendWords(c *apply.Change, m matter.Matter) {
