@@ -51,7 +51,7 @@ func (s *Sender) reportDue(ctx context.Context, paces map[fusion.ID]pace) error 
 				s.deps.Log.InfoContext(ctx, "the site above may see townships as codes", "error", err)
 			}
 		}
-		if !p.due() {
+		if !p.due() || s.awaitsListing(id) {
 			continue
 		}
 		p.last = time.Now()
@@ -66,6 +66,17 @@ func (s *Sender) reportDue(ctx context.Context, paces map[fusion.ID]pace) error 
 		}
 	}
 	return err
+}
+
+// awaitsListing reports whether the lister has yet to finish a notice's first list. An earlier tally would tell the
+// site above that nobody is left to reach here, and after a cut or on a thin link it may be the last one for long.
+func (s *Sender) awaitsListing(id fusion.ID) bool {
+	n, _ := state.Find(s.deps.Record, (*state.View).Notice, id)
+	if !n.Open() || listComplete(n) || distributedBelow(n) {
+		return false
+	}
+	standing, _ := s.standingOf(n)
+	return standing != lifeOver
 }
 
 func (s *Sender) unreported(id fusion.ID) (bool, error) {

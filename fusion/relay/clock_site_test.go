@@ -29,6 +29,8 @@ type clockSite struct {
 	board  *clocks.Board
 	sender *notify.Sender // only at site 1, which has one resident
 	texted atomic.Int32
+
+	cantList atomic.Bool // no list of recipients can be written
 }
 
 func runUntilCleanup(t *testing.T, run func(context.Context) error) {
@@ -86,6 +88,9 @@ func (s *clockSite) View(f func(*state.View) error) error {
 }
 
 func (s *clockSite) WriteAs(ctx context.Context, t command.Type, id fusion.ID, by, _ string, payload any) error {
+	if t == command.NoticeList && s.cantList.Load() {
+		return fusion.E(fusion.Busy, "busy", "the record is busy")
+	}
 	cmd, err := s.Command(t, id, by, payload)
 	if err != nil {
 		return err

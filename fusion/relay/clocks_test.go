@@ -105,6 +105,30 @@ func TestAWarningOfUnknownAgeIsLeftToTheDispatcher(t *testing.T) {
 	}
 }
 
+func TestASiteCountsAsSilentUntilItHasListedItsPeople(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		county, city := startClockSite(t, 1, 0, true), startClockSite(t, 2, 0, true)
+		connectFrames(county, city)
+		time.Sleep(10 * time.Second)
+		county.cantList.Store(true)
+		id := city.warn(t, time.Hour)
+		silent := func() []state.SentSite {
+			time.Sleep(2 * time.Minute)
+			n, _ := state.Find(city, (*state.View).Notice, id)
+			sites, _ := state.Find(city, (*state.View).SilentSites, n)
+			return sites
+		}
+		if got := silent(); len(got) != 1 {
+			t.Errorf("nobody at the county is warned, and the city names %+v", got)
+		}
+		county.cantList.Store(false)
+		if got := silent(); len(got) != 0 {
+			t.Errorf("after the listing the city names %+v", got)
+		}
+		county.want(t, id, "", 1, 0)
+	})
+}
+
 func TestAWarningDatedAheadIsSentThoughItsIssuerTellsNoTime(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		county, city := startClockSite(t, 1, -nineYears, true), startClockSite(t, 2, 0, false)

@@ -132,21 +132,22 @@ func (v *View) EndedSites(n Notice) ([]SiteTally, error) {
 	}), err
 }
 
-// UnlistedSites lists the sites below that count unreached people, and whose list of names hasn't arrived.
-func (v *View) UnlistedSites(id fusion.ID) (unlisted []SiteTally, err error) {
-	sites, err := v.NoticeSites(id)
-	for i := 0; i < len(sites) && err == nil; i++ {
-		s, listed := sites[i], false
-		// Recipients are sorted by site, so the first one from this site on shows whether it has any.
-		err = v.EachRecipient(id, s.Site, 0, func(first Recipient) bool {
-			listed = first.Site == s.Site
-			return false
+// UnlistedSites lists the sites below that count unreached people, and whose names haven't all arrived. A thin link
+// brings only the rows of those who need help.
+func (v *View) UnlistedSites(id fusion.ID) ([]SiteTally, error) {
+	return kv.Ask(v.r, func(r kv.Source) []SiteTally {
+		self, _ := kv.Get[Site](r, table.Site.Key())
+		return slices.DeleteFunc(kv.List[SiteTally](r, ListKey(id, SiteTallyTag)), func(s SiteTally) bool {
+			return s.Site == self.Number || s.Delivered >= s.Listed || namesEverybody(r, id, s)
 		})
-		if !listed && s.Delivered < s.Listed {
-			unlisted = append(unlisted, s)
-		}
+	})
+}
+
+func namesEverybody(r kv.Source, id fusion.ID, s SiteTally) bool {
+	if p, _ := kv.Get[SiteProgress](r, SiteProgressKey(id, s.Site)); p.Named > 0 {
+		return p.Named >= s.Listed
 	}
-	return unlisted, err
+	return len(kv.Keys(r, ListKey(id, RecipientTag).Site(s.Site), 1)) > 0 // rows before cluster version 12 weren't counted
 }
 
 const (
@@ -168,6 +169,7 @@ type StalledSite struct {
 type SiteProgress struct {
 	Moved     Millis `cbor:"1,keyasint,omitempty"` // by our clock, when it last listed or sent more
 	Obstacles Tally  `cbor:"2,keyasint"`           // of the recipients that it has sent us
+	Named     int    `cbor:"3,keyasint,omitempty"` // how many those are
 }
 
 // Waiting counts the people to whom nothing was sent, and for whom no obstacle is known. Bounced people count

@@ -92,6 +92,23 @@ func TestASiteIsNamedWhileOnlyItsCountsHaveArrived(t *testing.T) {
 	}
 }
 
+func TestASiteIsNamedWhileOnlySomeOfItsNamesHaveArrived(t *testing.T) {
+	all := warningTree(t)
+	city, county := all[1], all[2]
+	id := all[0].warn(rainstorm(warning.Alert, "a", 0))
+	spreadEvidence(all...)
+	county.listPeople(id, state.MaxReported+1)
+	county.do(command.NoticeReport, state.IDKey{ID: id})
+	city.take(county.number(), county.owed(city.number())...)
+	unlisted := func() []state.SiteTally { return must[[]state.SiteTally](t)(city.view().UnlistedSites(id)) }
+	if names, got := len(city.evidence(id)), unlisted(); names != state.MaxReported || len(got) != 1 {
+		t.Errorf("with %d names: %+v", names, got)
+	}
+	if spreadEvidence(all...); len(unlisted()) != 0 {
+		t.Errorf("with all names: %+v", unlisted())
+	}
+}
+
 func TestTheSitesAboveSeeWhoIsUnreachable(t *testing.T) {
 	all := warningTree(t)
 	province, county := all[0], all[2]

@@ -15,7 +15,7 @@ import (
 
 // A notice's list has a row for each recipient, of this site and of the sites below. Tallies count the rows by
 // their state: for each site, for each division, and in total. Every change of a row gets the next number, so that
-// report.go can send the sites above only what is new to them.
+// evidence.go can send the sites above only what is new to them.
 
 // recipientList changes a notice's list during one command, and keeps its tallies and its index of changes.
 type recipientList struct {
@@ -62,7 +62,7 @@ func (l *recipientList) put(old, r state.Recipient) {
 			indexListed(l.change, l.notice, r.Unit)
 		}
 	} else {
-		l.recountObstacles(r.Site, old.Tally().Obstacles(), r.Tally().Obstacles())
+		l.recountRow(r.Site, old.Tally(), r.Tally())
 	}
 	if old.Unit != 0 { // not a new recipient
 		l.change.Delete(state.ChangeKey(id, old.Change))

@@ -307,7 +307,7 @@ func (l *recipientList) dropFormerList(t state.SiteTally) {
 			return
 		}
 		if r.Listed < t.Came {
-			l.recountObstacles(r.Site, r.Tally().Obstacles(), state.Tally{})
+			l.recountRow(r.Site, r.Tally(), state.Tally{})
 			l.countInPlace(r, -1)
 			l.indexAnswers(r, state.Recipient{Site: r.Site, Unit: r.Unit})
 			l.change.Delete(state.RecipientKey(id, r.Site, r.Unit), state.ChangeKey(id, r.Change))

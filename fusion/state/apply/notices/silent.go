@@ -8,8 +8,8 @@ import (
 )
 
 // A silent site was sent a notice, and hasn't answered with a tally. This file reports such sites upwards, and
-// keeps what this site counts about each site below: when it last made progress, and how many of its people are
-// unreachable.
+// keeps what this site counts about each site below: when it last made progress, and how many of its people we
+// can name, and know to be unreachable.
 
 // talliesForSitesAbove returns the tallies of all sites. A silent site gets one of version 0, which the first
 // release with notices ignores.
@@ -44,16 +44,18 @@ func (l *recipientList) noteSiteProgress(old, t state.SiteTally) {
 	}
 }
 
-// recountObstacles counts the obstacles of a recipient of a site below, in the total and for that site.
-func (l *recipientList) recountObstacles(s fusion.Site, old, current state.Tally) {
-	if old == current {
-		return
+// recountRow counts what only the row of a recipient of a site below tells: that we have their name, and their obstacle.
+func (l *recipientList) recountRow(s fusion.Site, old, current state.Tally) {
+	if old.Listed != current.Listed && state.IsUpgraded(l.change) {
+		l.changeSite(s, func(p *state.SiteProgress) { p.Named += current.Listed - old.Listed })
 	}
-	l.retally(old, current)
-	l.changeSite(s, func(p *state.SiteProgress) {
-		p.Obstacles.Add(old, -1)
-		p.Obstacles.Add(current, 1)
-	})
+	if old, current = old.Obstacles(), current.Obstacles(); old != current {
+		l.retally(old, current)
+		l.changeSite(s, func(p *state.SiteProgress) {
+			p.Obstacles.Add(old, -1)
+			p.Obstacles.Add(current, 1)
+		})
+	}
 }
 
 func (l *recipientList) changeSite(s fusion.Site, change func(*state.SiteProgress)) {
