@@ -202,9 +202,11 @@ func (n *Node) encode(cmd *command.Command) ([]byte, error) {
 	} else {
 		*cmd = apply.WithVerdictsOf04(*cmd)
 	}
-	if needed := n.machine.Since(*cmd); needed > current {
-		return nil, fusion.E(fusion.Busy, "not_all_upgraded", "it needs cluster version %d, the site is at %d: "+
-			"upgrade every node, then run guantong upgrade confirm", needed, current)
+	if current < n.machine.Version() { // asking decodes the payload once more
+		if needed := n.machine.Since(*cmd); needed > current {
+			return nil, fusion.E(fusion.Busy, "not_all_upgraded", "it needs cluster version %d, the site is at %d: "+
+				"upgrade every node, then run guantong upgrade confirm", needed, current)
+		}
 	}
 	data, err := command.Encode(*cmd)
 	if err != nil {

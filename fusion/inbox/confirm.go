@@ -81,7 +81,7 @@ const freshText = 5000
 // confirmOrderByText takes 收到 in a group as the confirmation of the latest order there, which the page shows. If that
 // fails, the page goes on asking.
 func (s *Service) confirmOrderByText(ctx context.Context, a *dispatch.Actor, q dispatch.Message) {
-	if said := reply.Read(q.Text); !said.Confirms || !said.Acknowledges || q.Age > freshText {
+	if q.Age > freshText || !reply.SaysReceived(q.Text) {
 		return
 	}
 	b := s.Attach(s.As(func(*state.View) (*dispatch.Actor, error) { return a, nil }), Device{Proof: ByButton})

@@ -75,6 +75,22 @@ func Triage(text string) Meaning {
 	if m := urgencyOf(text); m.DistressWords || m.Request {
 		return m
 	}
+	return byGrammar(text)
+}
+
+// SaysReceived reports whether a text is understood, and a clause of it says "received". It costs least for a text that
+// doesn't, as most are.
+func SaysReceived(text string) bool {
+	text = fold(text[:min(len(text), maxSearched)])
+	if !byGrammar(text).Acknowledges {
+		return false
+	}
+	m := urgencyOf(text)
+	return !m.DistressWords && !m.Request
+}
+
+// byGrammar returns the meaning of a folded text, without regard to distress. It stops at the first unknown clause.
+func byGrammar(text string) Meaning {
 	var phrases []phrase
 	for _, clause := range clausesOf(text) {
 		found := parse(replyGrammar, clause)

@@ -218,6 +218,9 @@ func TestTriageSortsAsReadDoes(t *testing.T) {
 	for _, text := range []string{"", "收到", "收到，我不走", "我不走，收到", "好的 有人掉河里了", "SOS", "未到岗", "收到，急需帐篷", "缺棉被",
 		"应转50人，已转42人，未转8人", "已转移 35 人 ^_^", "台风、暴雨预警收到", strings.Repeat("收到", 80)} {
 		got, want := reply.Triage(text), reply.Read(text)
+		if reply.SaysReceived(text) != (want.Understood && want.Acknowledges) {
+			t.Errorf("%q: SaysReceived differs from %+v", text, want)
+		}
 		if !want.Understood {
 			want.Acknowledges, want.HasFigure = false, false
 		}
