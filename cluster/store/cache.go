@@ -45,6 +45,7 @@ type tableCache struct {
 	followed bool                  // it has had values in the cache; most indexes are only scanned
 	missed   uint64                // the version of the last write that isn't among the values
 	scans    map[string][]keyValue // until the next write
+	list     keyList
 }
 
 type keyValue struct{ key, value []byte }
@@ -59,6 +60,7 @@ func (m *readCache) get(at uint64, key []byte) (v []byte, hit bool) {
 	aging := false
 	if !found {
 		x, aging = m.old[string(key)]
+		found = !aging && m.tables[key[0]].list.lacks(at, key)
 	}
 	m.mu.RUnlock()
 	if aging {
@@ -75,8 +77,9 @@ func (m *readCache) renew(key string) {
 	}
 }
 
-// put keeps what a transaction has read, unless a later write may have changed it.
-func (m *readCache) put(at uint64, key, v []byte) {
+// put keeps what a transaction has read, unless a later write may have changed it. It reports whether the caller should
+// list the keys of that table.
+func (m *readCache) put(at uint64, key, v []byte) (shouldList bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	t := &m.tables[key[0]]
@@ -86,6 +89,7 @@ func (m *readCache) put(at uint64, key, v []byte) {
 		t.followed = true
 		m.keep(string(key), cachedValue{slices.Clip(v), at})
 	}
+	return v == nil && t.list.countMiss()
 }
 
 // keep puts a value into the young generation. The caller holds mu.
@@ -145,6 +149,7 @@ func (m *readCache) beginCommit(changes []change) {
 		t.changed, t.scans = next, nil
 		if c.value != nil {
 			m.gaps.split(c.key)
+			t.list.add(c.key)
 		}
 		if t.followed && len(c.value) <= maxCachedValue {
 			m.keep(c.key, cachedValue{slices.Clip(c.value), next})

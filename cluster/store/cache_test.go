@@ -1,6 +1,7 @@
 package store
 
 import (
+	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -63,7 +64,7 @@ func TestCachedReadsMatchBadger(t *testing.T) {
 		key := rapid.SampledFrom(keys)
 		var open []*Tx
 		for i := range 25 {
-			switch rapid.IntRange(0, 9).Draw(t, "what") {
+			switch rapid.IntRange(0, 10).Draw(t, "what") {
 			case 0, 1: // write, and sometimes roll back
 				if err := s.Update(func(tx *Tx) error {
 					k := key.Draw(t, "written")
@@ -88,6 +89,10 @@ func TestCachedReadsMatchBadger(t *testing.T) {
 				s.current.cache.youngSize = generationSize + 1 // the next value begins a generation
 			case 3, 4: // begin a reader
 				open = append(open, &Tx{committed: s.current.begin(false)})
+			case 5: // one of the open readers lists a table
+				if len(open) > 0 {
+					open[rapid.IntRange(0, len(open)-1).Draw(t, "by")].listKeys(key.Draw(t, "table")[0])
+				}
 			default: // read with one of the open readers
 				if len(open) == 0 {
 					continue
@@ -164,5 +169,26 @@ func TestDeletingAMissingKeyWritesNothing(t *testing.T) {
 	})
 	if err != nil {
 		t.Fatal(err)
+	}
+}
+
+func TestASmallTableAnswersForItsMissingKeys(t *testing.T) {
+	for _, size := range []int{maxSmallTable, maxSmallTable + 1} {
+		s := openTemp(t)
+		noError(t, s.Update(func(tx *Tx) (err error) {
+			for i := 0; i < size && err == nil; i++ {
+				err = tx.Set(fmt.Append(nil, "a", i), []byte("x"))
+			}
+			return err
+		}))
+		noError(t, s.View(func(tx *Tx) (err error) {
+			for i := 0; i < firstListing && err == nil; i++ {
+				_, err = tx.Get(fmt.Append(nil, "a missing ", i))
+			}
+			if _, known := tx.cache.get(tx.cacheVersion, []byte("a new")); known != (size == maxSmallTable) {
+				t.Errorf("with %d keys, the cache knows of a missing one: %t", size, known)
+			}
+			return errors.Join(err, tx.checkCache("a7", "", false))
+		}))
 	}
 }

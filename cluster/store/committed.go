@@ -53,8 +53,8 @@ func (t *committed) Get(key []byte) ([]byte, error) {
 		return v, nil
 	}
 	v, err := t.get(stateKey(key))
-	if err == nil {
-		t.cache.put(t.cacheVersion, key, v)
+	if err == nil && t.cache.put(t.cacheVersion, key, v) {
+		t.listKeys(key[0])
 	}
 	return v, err
 }
