@@ -50,19 +50,26 @@ func (c *Change) finishCommand(refusal *fusion.Error) error {
 
 // Emit appends an event with the new state of an object.
 func (c *Change) Emit(kind, objectKey string, data any) {
-	c.appendEvent(state.Event{Type: kind, Key: objectKey, Data: data})
+	c.appendEvent(state.Event{Type: kind, Key: objectKey, Data: data}, c.Encode(data))
+}
+
+// saveAndEmit is Save and Emit for one object, which it encodes only once.
+func (c *Change) saveAndEmit(k kv.Key, e state.Event) {
+	encoded := c.Encode(e.Data)
+	c.Set(k, encoded)
+	c.appendEvent(e, encoded)
 }
 
 // EmitDeleted appends an event for a deleted object.
 func (c *Change) EmitDeleted(kind, objectKey string) {
-	c.appendEvent(state.Event{Type: kind, Key: objectKey, Gone: true})
+	c.appendEvent(state.Event{Type: kind, Key: objectKey, Gone: true}, nil)
 }
 
-func (c *Change) appendEvent(e state.Event) {
+func (c *Change) appendEvent(e state.Event, encoded []byte) {
 	c.Counters.Event = c.NextSeq()
 	e.Seq, e.At = c.Counters.Event, c.At()
 	c.events = append(c.events, e)
-	c.saveEvent(e)
+	c.Save(table.Event.Seq(e.Seq), state.StoredEvent{At: e.At, Type: e.Type, Key: e.Key, Data: encoded})
 }
 
 // NextSeq returns the sequence number of the next event. It becomes the revision of the object in that event.

@@ -11,14 +11,6 @@ import (
 
 // Events are stored by number, so that a client can catch up on those that it missed. Change.Emit makes them.
 
-func (c *Change) saveEvent(e state.Event) {
-	s := state.StoredEvent{At: e.At, Type: e.Type, Key: e.Key}
-	if !e.Gone {
-		s.Data = c.Encode(e.Data)
-	}
-	c.Save(table.Event.Seq(e.Seq), s)
-}
-
 // DecodeEvent implements state.Rules.
 func (m *Machine) DecodeEvent(r kv.Source, k kv.Key, kind string, data []byte) any {
 	decode, known := m.events[kind]

@@ -257,8 +257,7 @@ func (c *Change) indexMessage(m state.Message) {
 }
 
 func (c *Change) saveMessage(m state.Message) {
-	c.Save(table.Message.OfID(m.ID), m)
-	c.Emit("message", m.ID.String(), m)
+	c.saveAndEmit(table.Message.OfID(m.ID), state.Event{Type: "message", Key: m.ID.String(), Data: m})
 }
 
 // createReceipts makes the receipts of the units and positions in To. A terminal makes none: its home site

@@ -161,7 +161,7 @@ func (c *Change) forDutyRoom(m state.Message, missed []fusion.Number) state.Mess
 // hastenAnswer sends a dispatcher's message as flash if it goes to a terminal with an open alert. On a thin link a
 // routine answer can wait for a quarter of an hour.
 func (c *Change) hastenAnswer(m *state.Message) {
-	if len(m.To) != 1 || !c.isByDispatcher(*m) || !c.isOurTerminal(m.To[0]) {
+	if len(m.To) != 1 || !c.isOurTerminal(m.To[0]) || !c.isByDispatcher(*m) {
 		return
 	}
 	isTheirs := func(a state.Alert) bool { return a.Unit == m.To[0] }

@@ -33,9 +33,12 @@ const (
 	writeOverhead = 16 // octets added for each write, besides key and value
 )
 
+// usualWrites is enough for a message, so that its map needn't grow.
+const usualWrites = 14
+
 // NewOverlay makes an Overlay without writes.
 func NewOverlay(base Reader) *Overlay {
-	return &Overlay{base: base, writes: make(map[string][]byte), decoded: decodeCacheOf(base)}
+	return &Overlay{base: base, decoded: decodeCacheOf(base)}
 }
 
 // DecodeCache returns that of the store, or nil.
@@ -55,6 +58,9 @@ func (o *Overlay) Set(key, value []byte) { o.write(string(key), value) }
 func (o *Overlay) write(key string, value []byte) {
 	o.size += len(key) + len(value) + writeOverhead
 	o.tables[key[0]] = true
+	if o.writes == nil {
+		o.writes = make(map[string][]byte, usualWrites)
+	}
 	before := len(o.writes)
 	o.writes[key] = value
 	if keys := o.scanned[key[0]]; keys != nil && len(o.writes) > before {
@@ -113,11 +119,11 @@ func (o *Overlay) Merge(into *Overlay) {
 	}
 }
 
-// Flush passes the writes to tx in key order, so that every node makes the same transaction.
+// Flush passes the writes to tx, in any order.
 func (o *Overlay) Flush(tx Tx) error {
 	err := o.failed
-	for _, k := range slices.Sorted(maps.Keys(o.writes)) {
-		switch v := o.writes[k]; {
+	for k, v := range o.writes {
+		switch {
 		case err != nil:
 			return err
 		case v == nil:
