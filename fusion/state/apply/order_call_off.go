@@ -11,8 +11,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// A call-off ends an order: its message expires, its calls stop, and all who got it are told by flash messages. These
-// travel as ordinary messages, which an older site shows too. Their IDs, derived from the order's, mark them.
+// An order to evacuate is stored as a RollCall: the list of the people who must confirm it. A call-off ends the order:
+// its message expires, its calls stop, and all who got it are told by flash messages. These are ordinary messages, so
+// older sites show them too. Other sites recognise a call-off by its ID, which is derived from the order's.
 
 func (c *Change) callOffOrder(x state.OrderCallOff) error {
 	c.Target = x.Order.String()
@@ -41,19 +42,20 @@ func (c *Change) callOffOrder(x state.OrderCallOff) error {
 	return nil
 }
 
-// Untold is a call-off's message with the recipients who haven't got it yet. One message holds only some of them.
+// Untold is the part of a call-off that is still to be sent. One message holds at most MaxRecipients recipients.
 type Untold struct {
-	Message state.Message `cbor:"1,keyasint"` // To has all who remain
-	Written int           `cbor:"2,keyasint,omitempty"`
+	Message state.Message `cbor:"1,keyasint"`           // To has all remaining recipients
+	Written int           `cbor:"2,keyasint,omitempty"` // how many IDs are used up: the next CallOffID has this number
 }
 
-// toBeTold lists an order's groups, and then its people who are in none of them any more, other sites' first.
+// toBeTold lists a call-off's recipients: the order's groups, then other sites' people outside them, then ours.
 func (c *Change) toBeTold(r state.RollCall) []fusion.Number {
 	m, _ := kv.Get[state.Message](c, table.Message.OfID(r.Message))
 	groups := slices.DeleteFunc(state.SortedOnce(slices.Concat(r.To(), m.To)), func(n fusion.Number) bool {
 		g, there := kv.Get[state.Group](c, table.Group.Of(n))
-		mayBeAnother := g.Kind == state.TemporaryGroup && kv.Has(c, table.EndedGroup.Of(n))
-		return !there || mayBeAnother
+		// The number of an ended group is given out again, so this may not be the group that got the order.
+		numberWasReused := g.Kind == state.TemporaryGroup && kv.Has(c, table.EndedGroup.Of(n))
+		return !there || numberWasReused
 	})
 	entries := r.Called
 	if r.ListIsFull() {
@@ -64,11 +66,14 @@ func (c *Change) toBeTold(r state.RollCall) []fusion.Number {
 		n := state.CurrentNumber(c, e.Unit)
 		u, known := state.UnitOrUnnamed(c, n)
 		isMember := func(group fusion.Number) bool { return kv.Has(c, state.MemberKey(group, n)) }
-		switch {
-		case !known || u.Revoked || n.InBook() || e.Net != "" || slices.ContainsFunc(groups, isMember):
-		case n.Site() == c.Self().Number:
+		// No message reaches a person who is only in the address book, or an entry with a Net, such as a radio system.
+		getsMessages := known && !u.Revoked && !n.InBook() && e.Net == ""
+		if !getsMessages || slices.ContainsFunc(groups, isMember) { // a member is told through the group
+			continue
+		}
+		if n.Site() == c.Self().Number {
 			ours = append(ours, n)
-		default:
+		} else {
 			others = append(others, n)
 		}
 	}
@@ -94,11 +99,12 @@ func (c *Change) endOrder(old state.RollCall, by string) state.RollCall {
 	return r
 }
 
-// continueCallOff stops all that would still tell people to leave, and tells them of the call-off, as far as the
-// command has room.
+// continueCallOff sends the call-off, and stops everything that still tells people to leave. A command may write only
+// so much, so it stops at half of that limit (Roomy), and tendSoon has the next Expire command call it again.
 func (c *Change) continueCallOff(r state.RollCall) {
 	c.tellOfCallOff(r)
-	for _, id := range append(state.OrderMessageIDs(r.ID), r.Message) { // a partner's has another ID
+	// r.Message is added for a partner organisation's order, whose message ID isn't derived from r.ID.
+	for _, id := range append(state.OrderMessageIDs(r.ID), r.Message) {
 		if m, there := kv.Get[state.Message](c, table.Message.OfID(id)); there && !m.Expired && c.Roomy() {
 			c.Delete(messageLifetimeKey(m))
 			m.Expired = true
@@ -111,8 +117,7 @@ func (c *Change) continueCallOff(r state.RollCall) {
 	}
 }
 
-// tellOfCallOff writes the call-off's next messages: at least one, and more while the command has room. Our call-off of
-// another site's order goes to no other site.
+// tellOfCallOff writes the call-off's next messages: at least one, and more while the write limit allows.
 func (c *Change) tellOfCallOff(r state.RollCall) {
 	rest, there := kv.Get[Untold](c, state.UntoldKey(r.ID))
 	for more := there; more && len(rest.Message.To) > 0; more = c.Roomy() {
@@ -120,16 +125,17 @@ func (c *Change) tellOfCallOff(r state.RollCall) {
 		m.ID, m.To = state.CallOffID(r.ID, rest.Written), state.SortedOnce(m.To[:count])
 		rest.Written++
 		if kv.Has(c, table.Message.OfID(m.ID)) {
-			continue
+			continue // another message has taken this ID, so the same recipients are tried under the next one
 		}
 		rest.Message.To = rest.Message.To[count:]
 		m.To = slices.DeleteFunc(m.To, func(n fusion.Number) bool { return state.KindOf(c, n) == "" })
-		switch {
-		case !c.PostOwn(&m):
-		case r.GivenHere():
+		if posted := c.PostOwn(&m); !posted {
+			continue // the sender may not write any more, or these recipients are gone
+		}
+		if r.GivenHere() {
 			c.RelayMessage(m)
-		default:
-			c.mailTerminals(m)
+		} else {
+			c.mailTerminals(m) // we call another site's order off for our own people only
 		}
 	}
 	if len(rest.Message.To) > 0 {
@@ -139,10 +145,11 @@ func (c *Change) tellOfCallOff(r state.RollCall) {
 	}
 }
 
-// A call-off's message reaches no mobile and no landline. So each site starts a call list for the people whom the
-// order's call lists have texted or called there.
+// A call-off's message reaches no mobile and no landline. So each site starts a call list, a notice that texts and
+// rings people, for those whom it has texted or rung about the order.
 
-// CallOffRule calls somebody whom the text hasn't provably reached. Nobody has to confirm, so no superior is woken.
+// CallOffRule is that call list's rule: ring a person unless the text has provably arrived. No superior is woken,
+// since nobody has to confirm. The name means "order called off".
 func CallOffRule() state.CallRule {
 	return state.CallRule{Name: "解除撤离令", Unread: 120, Read: 120, Again: 180, Rounds: 3}
 }
@@ -181,8 +188,8 @@ func findLinked(s kv.Source, link kv.Key) (state.RollCall, bool) {
 
 // checkNoCallOff keeps a client, which chooses its message's ID, from calling an order off at other sites.
 func (c *Change) checkNoCallOff(m state.Message) error {
-	isPartners := !m.CallsOff.IsZero() && m.ID == state.PartnersCallOffID(m.CallsOff) && IsPartnersUnit(c, m.From)
-	if !isPartners && kv.Has(c, callOffLinkKey(m.ID)) {
+	fromPartner := !m.CallsOff.IsZero() && m.ID == state.PartnersCallOffID(m.CallsOff) && IsPartnersUnit(c, m.From)
+	if !fromPartner && kv.Has(c, callOffLinkKey(m.ID)) {
 		return refuse.Bad("bad_id", "this ID is reserved for the call-off of an order")
 	}
 	return nil

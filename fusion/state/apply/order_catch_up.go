@@ -11,13 +11,14 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// A site or a person may join a group while an order to it is open. This file brings them that order afterwards.
+// A site or a person may join a group while an order to evacuate is open there. This file brings them that order
+// afterwards. An order is stored as a RollCall, here called its list: the people who must confirm it.
 
 // repeatsOrderEndFor is how long a site that returns to the tree is told that an order's calling has ended.
 const repeatsOrderEndFor = state.Millis(72 * 3600e3)
 
 // sendOpenOrders sends our open orders to sites that have just joined the tree or a group. A group of 0 means any. If
-// the command runs out of room, the lists go on showing those sites' people as not reached.
+// the write limit stops the command, the lists go on showing those sites' people as not reached.
 func (c *Change) sendOpenOrders(sites tree.Set, group fusion.Number) {
 	if sites.Empty() {
 		return
@@ -44,7 +45,7 @@ func (c *Change) sendOpenOrders(sites tree.Set, group fusion.Number) {
 	}
 }
 
-// repeatOrderEnd tells sites that got an order that its calling has ended. They may have been cut out at the time.
+// repeatOrderEnd tells sites that got an order that its calling has ended. They may have been out of the tree then.
 func (c *Change) repeatOrderEnd(r state.RollCall, sites tree.Set) {
 	if c.At()-r.End > repeatsOrderEndFor {
 		return
@@ -54,8 +55,8 @@ func (c *Change) repeatOrderEnd(r state.RollCall, sites tree.Set) {
 	}
 }
 
-// sendLateCopies sends a message with only the recipients that each site knows. It may overtake its group's definition,
-// and mustn't then wait for another group. A site that has the message already ignores its copy.
+// sendLateCopies sends each site a copy of a message that names only the recipients which that site knows. A copy may
+// overtake its group's definition, and mustn't then wait for another group. A site that has the message ignores it.
 func (c *Change) sendLateCopies(m state.Message, sites tree.Set) {
 	for !sites.Empty() && c.Roomy() {
 		first, alike, part := sites.List()[0], sites, m
@@ -79,7 +80,7 @@ func (c *Change) sendLateCopies(m state.Message, sites tree.Set) {
 type ListlessOrder struct {
 	Order orderOp         `cbor:"1,keyasint"`
 	Came  state.Millis    `cbor:"2,keyasint"`
-	To    []fusion.Number `cbor:"3,keyasint,omitempty"` // under which it is indexed
+	To    []fusion.Number `cbor:"3,keyasint,omitempty"` // the recipients under which it is indexed
 }
 
 const keepListless = state.Millis(24 * 3600_000)
@@ -120,7 +121,7 @@ func (c *Change) dropListless(x ListlessOrder) {
 	}
 }
 
-// openListlessOrders makes the lists that a new member belongs on.
+// openListlessOrders makes the lists of a group's listless orders when one of our people joins the group.
 func (c *Change) openListlessOrders(member state.Member) {
 	if member.Unit.Site() != c.Self().Number {
 		return
@@ -134,15 +135,17 @@ func (c *Change) openListlessOrders(member state.Member) {
 	}
 }
 
-// tendListless makes an order's list if it has people now. It forgets an order that has a list or is too old.
+// tendListless tries again to make an order's list. It drops the ListlessOrder if there is a list, or if it is too old.
 func (c *Change) tendListless(id fusion.ID, now state.Millis) {
 	x, there := c.findListless(id)
 	if !there {
 		return
 	}
-	_, listed := state.FindRollCall(c, id)
+	_, hasList := state.FindRollCall(c, id)
 	m, hasMessage := kv.Get[state.Message](c, table.Message.OfID(state.OrderMessageID(id)))
-	if listed || x.Expired(now) || (hasMessage && x.Order.Cause == "" && c.listOrder(x.Order, m)) {
+	if hasList || x.Expired(now) {
+		c.dropListless(x)
+	} else if isOpen := x.Order.Cause == ""; hasMessage && isOpen && c.listOrder(x.Order, m) {
 		c.dropListless(x)
 	}
 }

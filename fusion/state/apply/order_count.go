@@ -7,8 +7,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// Somebody on an order's list may say how many people they have moved to safety. The latest head count stands in their
-// entry, and can be corrected as long as the order stands. It confirms the order too.
+// A person on the list (RollCall) of an order to evacuate may say how many people they have moved to safety. Their
+// entry keeps the latest head count, which can be corrected while the order is in force. A count confirms the order.
 
 // countOp is a head count on its way to the site that gave the order.
 type countOp struct {

@@ -9,8 +9,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// This file keeps the indexes of roll-calls and orders: which are open, which still stand, and which messages belong to
-// them. It also does their timed work, and deletes old ones. A "list" is a state.RollCall.
+// This file indexes roll-calls and orders to evacuate, does their timed work, and deletes old ones. Both are stored as
+// a RollCall, here called a list. A list is open while its people are being called. An order stands, which means that
+// it must be obeyed, until it is called off or lapses.
 
 // IndexRollCall updates the indexes for a list that has just been stored.
 func (c *Change) IndexRollCall(r state.RollCall) {
@@ -129,7 +130,7 @@ func findOrder(s kv.Source, order fusion.ID) (state.RollCall, bool) {
 	return state.FindRollCall(s, state.PartnersListID(order))
 }
 
-// forgetRollCall deletes a list that has ended and doesn't stand, with all that leads to it.
+// forgetRollCall deletes a list that has ended and doesn't stand, with its index entries.
 func (c *Change) forgetRollCall(r state.RollCall) {
 	c.Delete(r.Under(table.RollCall.Key()), state.RollPlaceKey(r.ID), table.Unlisted.OfID(r.ID))
 	if r.IsPartners() {
@@ -177,10 +178,11 @@ func (c *Change) tendSoon(order fusion.ID) { c.Set(table.OrderDue.At(0, order), 
 
 func (c *Change) isTendedSoon(order fusion.ID) bool { return kv.Has(c, table.OrderDue.At(0, order)) }
 
+// tendOrder does the work that is due on an order, or that an earlier command has left over.
 func (c *Change) tendOrder(id fusion.ID, now state.Millis) {
 	r, there := state.FindRollCall(c, id)
 	switch {
-	case !there:
+	case !there: // it was deleted, or is a ListlessOrder
 	case r.CalledOff != 0:
 		c.continueCallOff(r)
 	case !r.Stands(now):

@@ -56,7 +56,7 @@ func (c *Change) noteLateSignature(m state.Message, reached state.ReceiptState) 
 		return
 	}
 	switch r, _ := kv.Get[state.RollCall](c, k); {
-	case !r.Stands(c.At()):
+	case !r.Stands(c.At()): // too late: it was called off, or has lapsed
 	case len(r.Called) > state.MaxRolled || !c.Roomy(): // longer than a plain roll-call: an order may have MaxOrdered
 		c.tendSoon(r.ID)
 	default:
@@ -96,7 +96,7 @@ func (c *Change) tickOffLateReplies(replies []lateReply) {
 		called := slices.Clone(old.Called)
 		for _, x := range replies {
 			i := slices.IndexFunc(called, state.RollEntry{Unit: x.unit}.Same)
-			// An entry voids a reply that came before its unit's site got a new server.
+			// A reply is void if it came before its unit's site got a new server (tree_replace.go).
 			if x.order == id && i >= 0 && !called[i].Voids(x.at) {
 				called[i].TakeAnswer(state.RollEntry{State: state.RollAnswered, At: x.at, How: state.RollByText})
 			}

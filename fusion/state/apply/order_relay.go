@@ -104,7 +104,7 @@ func (c *Change) shareOrder(old, r state.RollCall) {
 	}
 	sites, far := c.orderSites(r), state.FarSites(c)
 	mayBroadcast := len(sites) <= op.MaxAudience && slices.ContainsFunc(sites, state.ThinNeighbours(c, c.Self().Number).Has)
-	asOne := r.GivenHere() && (mayBroadcast || slices.ContainsFunc(sites, far.Has))
+	oneOpForMany := r.GivenHere() && (mayBroadcast || slices.ContainsFunc(sites, far.Has))
 	var alike []fusion.Site // these only lack the order's start or end, so one op serves them all
 	oldPart, part := bySite(old), bySite(r)
 	for _, s := range sites {
@@ -116,8 +116,8 @@ func (c *Change) shareOrder(old, r state.RollCall) {
 		switch {
 		case hasNewMembers:
 			c.sendOrder(r, s)
-		case samePeople && before.Start == after.Start && before.Cause == after.Cause:
-		case samePeople && asOne:
+		case samePeople && before.Start == after.Start && before.Cause == after.Cause: // no news for this site
+		case samePeople && oneOpForMany:
 			alike = append(alike, s)
 		default:
 			c.sendOrder(r, s)
@@ -156,7 +156,7 @@ func (c *Change) sendOrderOp(r state.RollCall, x orderOp, about string, to []fus
 	}
 	level := fusion.Immediate
 	if opens := r.GivenHere() && x.Cause == "" && len(x.Confirmed) == 0; opens {
-		level = fusion.Flash // until it comes, that site's desks have only a message, and its telephones hear nothing
+		level = fusion.Flash // without this op, the other site shows only a message, and rings no telephones
 	}
 	o := op.Op{ID: c.OwnOpID(about, to[0]), Type: op.OrderChanged, Precedence: uint8(level),
 		Lifetime: c.UrgentLife(), Exercise: r.Exercise}
@@ -300,7 +300,7 @@ func (c *Change) orderAgain(dest fusion.Site, name string) {
 }
 
 // An order also goes to the groups that another site has patched to ours. We don't know their members, so that site
-// counts those who haven't confirmed. Its partners count with them.
+// counts those who haven't confirmed. The count includes that site's partner organisations.
 
 // unconfirmedByPatch counts the unconfirmed people who are on our list of another site's order only through a patch, or
 // as partners.
@@ -309,15 +309,15 @@ func (c *Change) unconfirmedByPatch(r state.RollCall) (count int) {
 		return 0
 	}
 	m, _ := kv.Get[state.Message](c, table.Message.OfID(r.Message))
-	further := slices.DeleteFunc(slices.Clone(r.To()), func(g fusion.Number) bool { return slices.Contains(m.To, g) })
+	patched := slices.DeleteFunc(slices.Clone(r.To()), func(g fusion.Number) bool { return slices.Contains(m.To, g) })
 	for _, g := range m.To {
 		patch, _ := kv.Get[state.Patch](c, table.Patch.OfID(kv.IDAt(c, table.PatchOf.Of(g))))
-		further = append(further, patch.Groups...)
+		patched = append(patched, patch.Groups...)
 	}
 	for _, e := range r.Called {
-		means := func(to fusion.Number) bool { return to == e.Unit || kv.Has(c, state.MemberKey(to, e.Unit)) }
-		isFurther := e.IsPartners() || slices.ContainsFunc(further, means)
-		if e.State != state.RollAnswered && isFurther && !slices.ContainsFunc(m.To, means) {
+		reaches := func(to fusion.Number) bool { return to == e.Unit || kv.Has(c, state.MemberKey(to, e.Unit)) }
+		isIndirect := e.IsPartners() || slices.ContainsFunc(patched, reaches)
+		if e.State != state.RollAnswered && isIndirect && !slices.ContainsFunc(m.To, reaches) {
 			count++
 		}
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 // A call list is a notice that texts and rings the people who haven't confirmed an order. This file carries their
-// confirmations over to the order's own list. It also deals with people for whom that list has no room.
+// confirmations over to the order's own list. It also deals with unlisted people: those beyond a full list.
 
 // SignByCallLists passes the confirmations among some stored findings on to the orders of their call lists.
 func (c *Change) SignByCallLists(findings []state.Finding) {
@@ -45,11 +45,13 @@ func (c *Change) SignByCallLists(findings []state.Finding) {
 // ended, or has no room for the person. A signature also reaches the site that gave the order.
 func (c *Change) signByCallList(order state.RollCall, unit fusion.Number) {
 	i := slices.IndexFunc(order.Called, state.RollEntry{Unit: unit}.Same)
-	if order.Message.IsZero() || (i >= 0 && (order.End == 0 || order.Called[i].State == state.RollAnswered)) || !c.Roomy() {
+	listSuffices := i >= 0 && (order.End == 0 || order.Called[i].State == state.RollAnswered)
+	if order.Message.IsZero() || listSuffices || !c.Roomy() {
 		return
 	}
 	target := c.Target
-	_ = c.AddReceipt(state.ReceiptChange{Message: order.Message, Recipient: unit, State: state.Signed}) // refused for a deputy
+	// This is refused for a deputy who was rung in the person's place, and isn't a recipient of the message.
+	_ = c.AddReceipt(state.ReceiptChange{Message: order.Message, Recipient: unit, State: state.Signed})
 	c.Target = target
 }
 
