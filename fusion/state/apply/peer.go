@@ -83,7 +83,7 @@ func (c *Change) setPeer(p state.Peer) error {
 	}
 	p.Uninvited = p.Uninvited && (old.Uninvited || !there || p.IsGuest())
 	if old.OnlyMet() && old.Identity() == p.Identity() {
-		old.Site = 0 // it is enrolled only now
+		old.Site = 0 // we knew it only from the tree, so this counts as its first enrolment
 	}
 	otherKeys := !slices.Equal(old.Key, p.Key) || !slices.Equal(old.CA, p.CA)
 	if old.Enrolled() && !p.Site.Terminal() && otherKeys && !isHost(p.Site, self.Number) {
@@ -125,7 +125,7 @@ func (c *Change) setPeer(p state.Peer) error {
 		return nil
 	}
 	if isHost(p.Site, self.Number) {
-		return nil // a host gets no letters of its own
+		return nil // we are a terminal, and this site only forwards our letters home
 	}
 	if p.Site.Terminal() {
 		c.greetTerminal(p.Site.Unit())
@@ -143,7 +143,7 @@ func (c *Change) setPeer(p state.Peer) error {
 	return nil
 }
 
-// checkRoomForPeer limits the enrolled sites, and apart from them the field terminals.
+// checkRoomForPeer limits the number of enrolled peers. Sites and field terminals are counted separately.
 func (c *Change) checkRoomForPeer(next, old state.Peer) error {
 	all := slices.DeleteFunc(kv.List[state.Peer](c, table.Peer.Key()), func(p state.Peer) bool {
 		return !p.Enrolled() || p.Site.Terminal() != next.Site.Terminal()
@@ -209,7 +209,7 @@ func checkPeer(p state.Peer, self fusion.Site) error {
 	return nil
 }
 
-// cutPeer cuts a site out: we accept nothing more from it and keep nothing for it. What it sent before stays.
+// cutPeer cuts a site out: we accept nothing more from it and keep nothing for it. Its earlier ops stay applied.
 func (c *Change) cutPeer(k state.PeerKey) error {
 	c.Target = state.SiteName(k.Site)
 	p := c.PeerOf(k.Site)

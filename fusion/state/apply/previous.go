@@ -22,7 +22,7 @@ func MayRun04(r kv.Source, s fusion.Site) bool {
 	return state.AssumedRelease(r, s).Version <= state.PreviousVersion
 }
 
-// listedPast03 returns those of some sites that their parents list with release 0.4 or later.
+// listedPast03 returns those of the sites that run release 0.4 or later, according to their entries in the tree.
 func listedPast03(r kv.Source, sites tree.Set) tree.Set {
 	t := state.TreeOf(r)
 	var parents, able tree.Set
@@ -41,8 +41,8 @@ func listedPast03(r kv.Source, sites tree.Set) tree.Set {
 	return sites.And(able)
 }
 
-// askAgainIfGoneBack sends our untaken alerts whole to a site above that has gone back to a release without copies.
-// That site acknowledges a call that names a copy, but keeps it unread.
+// askAgainIfGoneBack resends our untaken alerts in full to a site above that was downgraded to 0.3 or earlier. Such a
+// site keeps no quiet copies of alerts, so it would acknowledge a request that refers to one, but leave it unread.
 func (c *Change) askAgainIfGoneBack(s fusion.Site) {
 	knewCopies := func(x state.Release) bool { return x.Version > state.Version03 }
 	if !state.MayRun03(c, s) || !slices.ContainsFunc(kv.List[state.Release](c, state.ReleasesKey(s)), knewCopies) {
@@ -100,7 +100,7 @@ func (c *Change) countUnshown(o op.Op, payload any, to []fusion.Site) {
 	}
 }
 
-// longTextsKey leads to the long messages that a site has got, but whose release may not show them.
+// longTextsKey is the prefix of the long messages that a site has got, but that its release may not show.
 func longTextsKey(s fusion.Site) kv.Key { return table.Release.Named("m").Site(s) }
 
 // mayHide reports whether a site may keep a message without showing it.

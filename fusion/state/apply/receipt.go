@@ -87,7 +87,8 @@ func (c *Change) auditRefusedPart(o *op.Op, err error) error {
 	return err
 }
 
-// claim is that of the first receipt that may cross. A batch meets a thin link only if a fast one has failed.
+// claim ranks a batch like its first receipt that may cross a thin link. Batches are made for fast links, so this
+// matters only after such a link has failed.
 func (x receiptsOp) claim(o Crossing) op.Claim {
 	for _, r := range x.Receipts {
 		if claim := r.claim(o); claim.Class != op.Later {

@@ -30,7 +30,8 @@ type CopyOf struct {
 // their stamps decide unless both are of one sequence.
 func (c *Change) isOlder(o *op.Op, seq uint64, known CopyOf) bool {
 	anyCircular := (seq|known.Seq)&op.CircularBit != 0
-	if oneSequence := seq&known.Seq&op.CircularBit != 0 && o.Incarnation == known.Incarnation; anyCircular && !oneSequence {
+	oneSequence := seq&known.Seq&op.CircularBit != 0 && o.Incarnation == known.Incarnation
+	if anyCircular && !oneSequence {
 		return o.HLC < known.HLC
 	}
 	return !c.supersedes(o, known.Incarnation) && known.Seq > seq
@@ -45,8 +46,10 @@ func (c *Change) acceptDefinition(n fusion.Number, o *op.Op, seq uint64, gone bo
 	}
 	peer := c.PeerOf(o.Origin)
 	was, there := kv.Get[CopyOf](c, table.Copy.Of(n))
-	if c.IsProvisionalSender(o.Incarnation) { // it changes no definition, but may use a temporary group's number again
-		if there = there && !(was.Gone && n.Local() >= state.FirstStandIn); there {
+	// A node without a quorum changes no definition, but it may reuse the number of a temporary group that is gone.
+	if c.IsProvisionalSender(o.Incarnation) {
+		reusesNumber := was.Gone && n.Local() >= state.FirstStandIn
+		if there = there && !reusesNumber; there {
 			return false, nil
 		}
 	}
@@ -187,7 +190,8 @@ func (c *Change) takeMessage(x state.MessageOp, o *op.Op, _ uint64) error {
 	if err := c.CheckAttachments(m.Attachments); err != nil {
 		return err
 	}
-	if c.assumeParties(x, o); !kv.Has(c, table.Unit.Of(m.From)) {
+	c.assumeParties(x, o)
+	if !kv.Has(c, table.Unit.Of(m.From)) {
 		return state.ErrWaits{Ref: UnitRef(m.From)}
 	}
 	followsSOS := c.followsSOS(m)
@@ -205,7 +209,8 @@ func (c *Change) takeMessage(x state.MessageOp, o *op.Op, _ uint64) error {
 	c.Counters.Message++
 	m.Seq = c.Counters.Message
 	c.MadeObject = true
-	if c.awaitReader(&m); followsSOS {
+	c.awaitReader(&m)
+	if followsSOS {
 		m.Unclear = nil // its writer's site sees to it that somebody reads it
 	}
 	c.indexMessage(m)
@@ -263,7 +268,7 @@ func (c *Change) CheckAddressedToUs(m state.Message, origin fusion.Site) error {
 		} else if kind != "" && to.Site() == self.Number {
 			return nil
 		}
-		mayReturn := to.Site() == self.Number && c.AwaitsReturns(origin)
+		mayReturn := to.Site() == self.Number && c.AwaitsReturns(origin) // we may have lost it in a restore
 		if kind == "" && (mayReturn || (to.Site() != self.Number && unknownGroup == 0)) {
 			unknownGroup = to
 		}

@@ -12,8 +12,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// A node without a quorum still exchanges ops with other sites, so the site's two sides may each have seen only some.
-// This file repairs that when the node hands its commands in.
+// A node without a quorum still exchanges ops with other sites, so it and the rest of its site may each have seen only
+// some. This file repairs that when the quorum is back and the node hands in (proposes) the commands that it held.
 
 // unblockHandedIn applies other sites' ops that have waited for an object that a handed-in command has now made. An op
 // waits under the type and the key of the object's event, as in AlertRef.

@@ -56,7 +56,7 @@ func relayTakingUsesNew(x state.RelayTaking) bool {
 
 func versionRef(v uint32) string { return "version " + strconv.Itoa(int(v)) }
 
-// takeLetters takes in letters while the command has room. Without letters, it continues queued work instead.
+// takeLetters takes in letters while the write limit allows. Without letters, it continues queued work instead.
 func (c *Change) takeLetters(x state.RelayTaking) error {
 	if len(x.Letters) > state.MaxLetters {
 		return refuse.Bad("bad_letters", "at most %d letters at once", state.MaxLetters)
@@ -84,8 +84,11 @@ func (c *Change) takeLetters(x state.RelayTaking) error {
 			c.Delete(state.EnvelopesKey().ID(letter.Envelope))
 		}
 		author := c.PeerOf(op.Author(content))
-		if !author.Enrolled() || (letter.Dest == l.Self && c.meet(author.Site) != nil) { // only neighbours have streams
-			continue // it was cut out in the meantime
+		if !author.Enrolled() {
+			continue // the author was cut out in the meantime
+		}
+		if letter.Dest == l.Self && c.meet(author.Site) != nil {
+			continue // the ledger takes ops only from neighbours, and the author couldn't be made one
 		}
 		c.noteHeard(author.Site)
 		if letter.Dest == l.Self {

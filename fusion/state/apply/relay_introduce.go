@@ -12,7 +12,7 @@ import (
 // A site that begins to share a group needs the names of its members. Introducing them means sending it our units among
 // them. For a large group that takes several commands.
 
-// Introduction is the rest of a group's members, which one command had no room to send to other sites.
+// Introduction is the rest of a group's members, which didn't fit the write limit of one command.
 type Introduction struct {
 	Sites []fusion.Site `cbor:"1,keyasint"`
 	Next  fusion.Number `cbor:"2,keyasint,omitempty"` // the first member that is still to be sent
@@ -27,8 +27,7 @@ const introducedAtOnce = 100
 // introducedInOneOp is below maxBatch, since older sites can't read a batch, and get an op for each unit.
 const introducedInOneOp = 20
 
-// introduceMembers sends our units among a group's members to other sites. Later commands send those that this one
-// has no room for.
+// introduceMembers sends our units among a group's members to other sites, and queues those that don't fit.
 func (c *Change) introduceMembers(group fusion.Number, sites []fusion.Site) {
 	next := c.introduceFrom(group, Introduction{Sites: sites})
 	if next != 0 {
@@ -36,7 +35,7 @@ func (c *Change) introduceMembers(group fusion.Number, sites []fusion.Site) {
 	}
 }
 
-// introduceFrom sends the members that are left, and returns the first one that it had no room for, or 0.
+// introduceFrom sends the members from x.Next on, and returns the first one that didn't fit this command, or 0.
 func (c *Change) introduceFrom(group fusion.Number, x Introduction) fusion.Number {
 	self, left := c.Self().Number, state.MaxMembers
 	if c.isLarge(group) {

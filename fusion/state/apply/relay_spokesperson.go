@@ -35,7 +35,7 @@ func (c *Change) sendBySpokesperson(l ledger.Letter, payload any, to []fusion.Si
 	}
 	older := slices.DeleteFunc(slices.Clone(to), c.readsUndialled)
 	switch x.(type) {
-	case unitOp: // an older site keeps it for its upgrade
+	case unitOp: // an older site keeps the op unread until its upgrade
 		return slices.DeleteFunc(to, fusion.Site.Terminal)
 	case fixOp:
 		return state.Without(to, older...)
@@ -122,7 +122,7 @@ func (c *Change) originalOf(id fusion.ID) fusion.ID {
 	return id
 }
 
-// passOnFromSpokesperson gives the duty room an answer to the spokesperson, which nobody else would read.
+// passOnFromSpokesperson adds the duty room to a message for the spokesperson, since no person reads for that unit.
 func (c *Change) passOnFromSpokesperson(m *state.Message) {
 	spokesperson := c.spokesperson()
 	if spokesperson == 0 || !slices.Contains(m.To, spokesperson) {

@@ -79,9 +79,9 @@ func (c *Change) sendGroup(g state.Group, sites, to []fusion.Site) {
 	older := tree.SetOf(sites...).And(tree.SetOf(c.olderFarSites()...))
 	sites = state.Without(sites, older.List()...)
 	all := slices.Sorted(slices.Values(append(slices.Clone(sites), g.Number.Site())))
-	cutOut, _ := kv.Get[tree.Set](c, state.OlderSharersKey(g.Number))
+	storedOlder, _ := kv.Get[tree.Set](c, state.OlderSharersKey(g.Number))
 	x := state.GroupOp{Number: g.Number, Name: g.Name, Kind: g.Kind, Priority: g.Priority, Precedence: g.Precedence,
-		TalkLimit: g.TalkLimit, Ends: g.Ends, Sites: all, Open: g.Open, Older: older.Or(cutOut)}
+		TalkLimit: g.TalkLimit, Ends: g.Ends, Sites: all, Open: g.Open, Older: older.Or(storedOlder)}
 	if state.IsWide(sites) {
 		c.sendWideGroup(x, to)
 	} else {
@@ -137,9 +137,8 @@ func (c *Change) sitesLacking(u state.Unit, level uint8, sites []fusion.Site) (n
 			continue
 		}
 		t, known := kv.Get[sentUnit](c, toldKey(n).Site(s))
-		known = known && !far.Has(s) // before the tree, it was noted as sent even if it couldn't be
-		// Send it if the site lacks this revision, or if it still waits here at a less urgent (larger)
-		// precedence.
+		known = known && !far.Has(s) // releases without the tree noted a unit as sent to sites that they couldn't reach
+		// Send the unit if the site lacks this revision, or if it still waits here at a less urgent precedence.
 		if !known || t.Revision != u.Revision ||
 			(t.Precedence > level && (awaiting.Has(s) || ledger.Waits(c, s, UnitRef(n)))) {
 			need = append(need, s)
@@ -235,7 +234,7 @@ func (c *Change) messageLetter(m state.Message) (ledger.Letter, state.MessageOp)
 	asked := c.answersRequest(m)
 	o := op.Op{ID: m.ID, HLC: m.HLC, At: int64(m.At), Type: op.MessageSent, Precedence: uint8(m.Precedence),
 		Lifetime: opLifetime(m), Exercise: m.Exercise, By: m.By}
-	stays := !m.CallsOff.IsZero() && state.IsUpgraded(c) // its order stands until it comes
+	stays := !m.CallsOff.IsZero() && state.IsUpgraded(c) // never give up a call-off: the order stands until it comes
 	return ledger.Letter{Op: o, Message: m.ID, Came: int64(m.Came), Stays: stays},
 		state.MessageOp{From: m.From, Position: m.Position, To: m.To, Text: m.Text, Attachments: relayedAttachments(m),
 			Sign: m.Sign, Asked: asked, Long: m.Long()}

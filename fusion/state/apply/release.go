@@ -79,7 +79,7 @@ func (c *Change) takeRelease(x releaseOp, o *op.Op, seq uint64) error {
 	return nil
 }
 
-// saveRelease stores another site's release. What that site couldn't read may be readable now, or the reverse.
+// saveRelease stores another site's release, which decides the ops that the site can read.
 func (c *Change) saveRelease(s fusion.Site, x state.Release) {
 	c.Save(state.ReleaseKey(s, x.Incarnation), x)
 	c.askAgainIfGoneBack(s) // after a downgrade it needs our untaken alerts in the older form

@@ -126,7 +126,7 @@ func (c *Change) CheckReturn(from fusion.Site, people int) error {
 
 func restoreEventKey() kv.Key { return table.Tree.Named("b") } // the last event in our backup
 func revivedKey() kv.Key      { return table.Tree.Named("n") } // number → the incarnation in which it came back
-func returnedTagsKey() kv.Key { return table.Tree.Named("m") } // the same, by the ID of a member's addition or removal
+func returnedTagsKey() kv.Key { return table.Tree.Named("m") } // the same, for the ID of a member's addition or removal
 
 // Returns are accepted for seven days only, or a site that is stolen years later could return what it likes. But a site
 // that is cut off still owes us what it has, so for each site only the days count on which it can reach us.
@@ -153,7 +153,7 @@ func (l *returnDaysLeft) sites() (all tree.Set) {
 	return all
 }
 
-// count takes a day from some sites, once.
+// count uses up one day of each reached site, unless that site was already counted on this day.
 func (l *returnDaysLeft) count(day int64, reached tree.Set) {
 	if day != l.Day {
 		l.Day, l.Counted = day, tree.SetOf()
@@ -190,7 +190,7 @@ func (c *Change) beginReturnDays() {
 	}
 }
 
-// countReturnDay takes today from a site that was just heard, and from all that fast links reach.
+// countReturnDay uses up today for a site that was just heard, and for all sites that fast links reach.
 func (c *Change) countReturnDay(heard fusion.Site) {
 	left, counting := kv.Get[returnDaysLeft](c, returnDaysKey())
 	if !counting {

@@ -38,8 +38,8 @@ func returnedRefs(o *op.Op) []string {
 	return refs
 }
 
-// returnGroup sends some of a group's members, and returns the next one, or 0. If the group has very many sites (is
-// wide), each returns only its own members, and the home site's neighbours also those of the home site.
+// returnGroup sends a restored site some of a group's members, and returns the next one, or 0. If the group has very
+// many sites (is wide), each site sends its home only its own members; the home's neighbours also send the home's.
 func (c *Change) returnGroup(p PendingReturn) (next fusion.Number) {
 	g, there := kv.Get[state.Group](c, table.Group.Of(p.Group))
 	if !there || !c.SharedWith(p.Group, p.To) {
@@ -82,12 +82,12 @@ func (c *Change) takeReturnedGroup(x returnedGroupOp, o *op.Op, _ uint64) error 
 		c.reviveGroup(x)
 	}
 	switch {
-	case c.SharedWith(group, o.Origin):
+	case c.SharedWith(group, o.Origin): // the sender shares the group, so its return counts
 	case !ours:
 		return state.ErrWaits{Ref: GroupRef(group)}
 	case c.isInSharedSubtree(group, o.Origin):
 		return state.ErrWaits{Ref: shareRef(group, o.Origin)}
-	default: // no site may let itself into one of our groups, and it mustn't go on writing to nobody
+	default: // no site may let itself into one of our groups; tell it, or it would go on writing to nobody
 		c.tellGroupGone(group, []fusion.Site{o.Origin})
 		return nil
 	}

@@ -173,7 +173,7 @@ func (x unitOp) claim(o Crossing) op.Claim {
 	return c
 }
 
-// Only changes of the far end's own people cross, since they decide who gets a message there.
+// A change of members crosses only if it concerns people beyond the link, since it decides who gets a message there.
 func (x membersOp) claim(o Crossing) op.Claim {
 	t := state.TreeOf(o)
 	isThere := func(n fusion.Number) bool {

@@ -30,12 +30,13 @@ func (x signaturesOp) ref() string { return fmt.Sprint("signatures ", x.Message,
 
 func (x signaturesOp) claim(Crossing) op.Claim { return op.Claim{Class: op.Sum, Subject: x.ref()} }
 
-// sumSignatures sends a signature in a group as part of its block, if a thin link comes first. It reports whether
-// it has done so.
+// sumSignatures sends a group member's signature as part of its block, if the way to the site begins with a thin link.
+// It reports whether it has done so.
 func (c *Change) sumSignatures(m state.Message, latest state.Receipt, to fusion.Site) bool {
 	self := c.Self().Number
-	if latest.State != state.Signed || m.Plea != nil || slices.Contains(m.To, latest.Recipient) ||
-		!state.ThinNeighbours(c, self).Has(state.RoutesOf(c).Next.Get(to)) || !readVouched(c, tree.SetOf(to)) {
+	mayBeSummed := latest.State == state.Signed && m.Plea == nil && !slices.Contains(m.To, latest.Recipient)
+	if !mayBeSummed || !state.ThinNeighbours(c, self).Has(state.RoutesOf(c).Next.Get(to)) ||
+		!readVouched(c, tree.SetOf(to)) { // the releases that read vouched copies also read sums
 		return false
 	}
 	x := signaturesOp{Message: m.ID, First: latest.Recipient - latest.Recipient%signatureBlock}
@@ -57,7 +58,7 @@ func (c *Change) takeSignatures(x signaturesOp, o *op.Op, seq uint64) error {
 	for i := range fusion.Number(signatureBlock) {
 		if x.Signed&(1<<i) != 0 && len(x.Ago) > 0 {
 			step := stepOp{State: state.Signed, At: state.Millis(o.At) - 1000*state.Millis(x.Ago[0])}
-			// One that can't be taken now doesn't hold up the others. Its own receipt follows.
+			// A signature that can't be applied yet doesn't hold up the others. Its full receipt follows anyway.
 			_ = c.takeReceipt(receiptOp{Message: x.Message, Recipient: x.First + i, Steps: []stepOp{step}}, o, seq)
 			x.Ago = x.Ago[1:]
 		}

@@ -155,7 +155,7 @@ func (a *adoption) adoptRoll(s tree.Statement) bool {
 }
 
 func (a *adoption) adoptOwnRoll(roll, old tree.Roll) {
-	if a.from != a.site { // it is newer than our backup
+	if a.from != a.site { // a neighbour has sent us a roll that we signed after our backup
 		for _, x := range roll.Revoked {
 			a.keepRevocation(x)
 		}
@@ -249,7 +249,7 @@ func (a *adoption) findRoutes(t *tree.Tree) {
 		own.Carried, find = carried, tree.FindAllRoutes // a file is written before our statement is
 	}
 	old, routes := state.RoutesOf(a), find(t, a.site, links)
-	// A stick takes a copy of what another way is still trying.
+	// A USB stick is a detour to a member that no link reaches. It takes copies of what other ways are still trying.
 	routes.Detour = routes.Detour.Or(carried.And(t.Members).Minus(routes.Reachable).Minus(a.treeNeighbours()))
 	a.Save(state.RoutesKey(), routes)
 	if left := carried.Minus(routes.Fast); left != carried {

@@ -75,7 +75,7 @@ func (c *Change) keepAdoptions(later tree.Roll) {
 	for _, e := range later.Children {
 		if state.IsMereNeighbour(c, e.Site) && c.neighbour(e.Site).Identity() == e.Identity &&
 			!state.Revokes(later.Revoked, e.Identity) {
-			_ = c.adoptSite(state.PeerKey{Site: e.Site}) // one that was cut out since stays out
+			_ = c.adoptSite(state.PeerKey{Site: e.Site}) // refused for a site that was cut out since
 		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 // Two members of the tree meet when a device or a file on a USB stick connects them. They become neighbours without an
 // invitation, since the tree vouches for their keys. See "Any two members" in fusion/relay/THIN.md.
 
-// meetPeer makes a member a neighbour. If a stick goes there, the alerts that it should take climb a stage.
+// meetPeer makes a member a neighbour. If a stick goes there, the alerts for that site are escalated by one stage.
 func (c *Change) meetPeer(x state.Meeting) error {
 	if err := c.meet(x.Site); err != nil {
 		return err

@@ -47,7 +47,7 @@ func (a *adoption) noteOrphans() {
 	a.Save(state.OrphansKey(), list)
 }
 
-// farAddressees returns those of some sites that only circulars reach. No route leads to an orphan, so its circulars
+// farAddressees returns those of the sites that only circulars reach. No route leads to an orphan, so its circulars
 // wait here until it has a new parent.
 func (c *Change) farAddressees(sites []fusion.Site) tree.Set {
 	return state.FarSites(c).Or(c.FarOrphans()).And(tree.SetOf(sites...))
@@ -93,7 +93,7 @@ func (c *Change) FarOrphans() (sites tree.Set) {
 	return sites
 }
 
-// addressees returns those of some sites for which ops are kept: the EnrolledPeers, and the orphans.
+// addressees returns those of the sites for which ops are kept: the EnrolledPeers, and the orphans.
 func (c *Change) addressees(sites []fusion.Site) []fusion.Site {
 	list := c.EnrolledPeers(sites)
 	if len(list) < len(sites) {
@@ -108,8 +108,8 @@ func (c *Change) addressees(sites []fusion.Site) []fusion.Site {
 
 func displacedKey() kv.Key { return table.Tree.Named("D") } // map from site to its former parent
 
-// noteDisplaced remembers the sites that have left a parent, for as long as they lie in its division. While
-// one of the two is out of the tree, that is taken to hold.
+// noteDisplaced remembers the sites that have left a parent, for as long as they lie in its division. While the site
+// or that parent is out of the tree, their codes can't be compared, and the site stays displaced.
 func (a *adoption) noteDisplaced() {
 	t, former := &a.built.Tree, make(map[fusion.Site]fusion.Site)
 	note := func(s, parent fusion.Site) {

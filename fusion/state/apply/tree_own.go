@@ -72,7 +72,7 @@ func (c *Change) keepRevocation(x tree.Revocation) {
 	}
 }
 
-// greetInTree is for a neighbour that has just been enrolled. It takes back our revocation of its key.
+// greetInTree takes back our revocation of a newly enrolled neighbour's key, and exchanges all statements with it.
 func (c *Change) greetInTree(p state.Peer) {
 	if list := state.RevocationsAt(c, state.OwnRevocationsKey()); state.Revokes(list, p.Identity()) {
 		c.Save(state.OwnRevocationsKey(), slices.DeleteFunc(list, func(x tree.Revocation) bool {

@@ -78,7 +78,8 @@ func (c *Change) voidEntries(r state.RollCall, sites tree.Set) {
 // maxResent limits the messages that one command looks through for resendMessages.
 const maxResent = 2000
 
-// resendMessages sends a member our latest messages that were acknowledged since a time, or also those written since.
+// resendMessages sends a site those of our latest messages that it has acknowledged since a time. With alsoWritten it
+// adds those that were written since then.
 func (c *Change) resendMessages(s fusion.Site, since state.Millis, alsoWritten bool) {
 	var ids []fusion.ID
 	kv.Scan(c, table.MessageTime.Key(), nil, kv.Descending, func(_ kv.Key, id []byte) bool {
@@ -115,8 +116,8 @@ func carriageTo(r kv.Source, message fusion.ID, s fusion.Site) state.Carriage {
 	return cmp.Or(state.WideCarriages(r, message, func(other fusion.Site) bool { return other == s })...)
 }
 
-// catchUpNewServers gives new servers what stolen ones have taken in their place:
-// our messages since the cut and, if they are above us, our open alerts that have climbed.
+// catchUpNewServers sends a site's new server what its stolen one may have received instead: our messages since the
+// revocation and, if the site is above us, the open alerts that we have escalated.
 func (a *adoption) catchUpNewServers(joined tree.Set) {
 	if joined.Empty() {
 		return

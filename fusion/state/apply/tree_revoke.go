@@ -14,8 +14,8 @@ import (
 // This file makes our neighbours follow the tree: one whose key another site revokes is cut out here too, and is
 // enrolled again if that is undone. An uninvited neighbour is one that we have only met (tree_meet.go).
 
-// applyRevocations cuts out the neighbours whose keys were newly revoked or replaced. A partner that has no parent in
-// the tree isn't the tree's to cut out.
+// applyRevocations cuts out the neighbours whose keys were newly revoked or replaced: we stop exchanging letters with
+// them. It spares a neighbour outside the tree, such as a partner, since the tree has no say over that.
 func (a *adoption) applyRevocations(rekeyed tree.Set) {
 	a.Save(state.RevocationsKey(), a.built.Revoked)
 	a.noteOrphans()
@@ -82,11 +82,11 @@ func (a *adoption) revokerOf(id tree.Identity) tree.Identity {
 func (a *adoption) followUninvited() {
 	for _, p := range kv.List[state.Peer](a, table.Peer.Key()) {
 		switch {
-		case !p.Uninvited || p.Enrolled() == a.certifies(p):
+		case !p.Uninvited || p.Enrolled() == a.certifies(p): // it was invited, or already agrees with the tree
 		case p.Enrolled():
 			a.cutOut(p)
 			a.AppendAudit(state.Audit{By: "system", Action: "peer.cut", Target: state.SiteName(p.Site), Result: "ok"})
-		case !p.IsGuest(): // a guest comes again by itself
+		case !p.IsGuest(): // the tree vouches for it again; a guest terminal is enrolled at its next visit
 			p.Cut, p.Since = 0, a.At()
 			a.savePeer(p)
 			a.tellRelease([]fusion.Site{p.Site})

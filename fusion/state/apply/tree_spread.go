@@ -68,7 +68,7 @@ func (a *adoption) spreadStatements(joined tree.Set) {
 		switch {
 		case p.Site == a.from && joined.Has(p.Site): // it has just told us all
 			a.oweStatements(p.Site, state.OwedStatements{Rolls: a.before.Listed, Links: a.before.Listed})
-		case p.Site == a.from:
+		case p.Site == a.from: // the news came from there
 		case joined.Has(p.Site):
 			a.exchangeAllStatements(p.Site)
 		default:
@@ -118,7 +118,8 @@ func (c *Change) sendOwedStatements() {
 		owed, _ := kv.Get[state.OwedStatements](c, k)
 		c.Delete(k)
 		about, id := state.TreeRef, c.OwnOpID(state.TreeRef, to)
-		// A file brings only rolls, since links change faster than it travels. Its answer may never come.
+		// Without a fast link the op travels in a file. It takes only rolls, since links change faster than that. It
+		// gets an About of its own, since its acknowledgement may never come.
 		if !state.LinksOf(c, c.Self().Number).Fast.Has(to) {
 			c.oweStatements(to, state.OwedStatements{Links: owed.Links})
 			about, owed.Links = state.TreeRef+" "+id.String(), tree.Set{}
@@ -140,9 +141,9 @@ func (c *Change) fitFor(to fusion.Site, owed state.OwedStatements) state.OwedSta
 		return state.OwedStatements{Rolls: owed.Rolls.And(own), WantsAll: owed.WantsAll}
 	case !members.Has(to) && state.IsMereNeighbour(c, to) && state.RollOf(c, to).Parent.Site == c.Self().Number:
 		return state.OwedStatements{} // it only asks for a place
-	case !members.Has(to) && state.RollOf(c, to).Parent.Site == 0: // a former member must hear why it is out
+	case !members.Has(to) && state.RollOf(c, to).Parent.Site == 0: // a stranger; former members hear why they are out
 		return state.OwedStatements{}
-	case !state.RollOf(c, to).Public: // it has no choice of routes
+	case !state.RollOf(c, to).Public: // a leaf with one neighbour has no choice of routes
 		owed.Links = tree.Set{}
 	}
 	owed.Rolls, owed.Links = owed.Rolls.And(members.Or(own)), owed.Links.And(members)

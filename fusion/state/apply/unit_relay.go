@@ -54,8 +54,8 @@ type unitsOp struct {
 	Units []unitOp `cbor:"1,keyasint"`
 }
 
-// tellUnits sends our own among some units to the sites that lack them. Those that a circular serves get them in one
-// op, if they can read it.
+// tellUnits sends those of the units that are ours to the sites that lack them. Sites that are reached by a circular
+// get them all in one op, if their release can read it.
 func (c *Change) tellUnits(units []fusion.Number, sites []fusion.Site) {
 	if len(units) > 1 && len(units) <= maxBatch {
 		readers := listedPast03(c, tree.SetOf(c.addressees(sites)...))
@@ -86,7 +86,7 @@ func (c *Change) sendUnits(numbers []fusion.Number, sites tree.Set) {
 	if len(units) == 0 {
 		return
 	}
-	// It is as urgent as the additions, which wait for it.
+	// The op is as urgent as the additions of members, which wait for it.
 	o := op.Op{ID: c.OpID(about), Type: op.UnitsDefined, Precedence: uint8(fusion.Immediate), Payload: c.Encode(x)}
 	batch := c.sendCircular(ledger.Letter{Op: o, About: about, Stays: true}, to)
 	for _, u := range units {
@@ -128,8 +128,8 @@ type farUnit struct {
 	// Sent has, for each precedence, the sites that were sent this revision at least so urgently.
 	Sent  [fusion.Routine + 1]tree.Set `cbor:"2,keyasint"`
 	Ever  tree.Set                     `cbor:"3,keyasint"` // the sites that were sent any revision
-	Noted uint64                       `cbor:"4,keyasint"` // the last event at that time
-	// Batch is the circular that has it among other units. The sites in Batched have been sent it only that way.
+	Noted uint64                       `cbor:"4,keyasint"` // the last event when this record was written
+	// Batch is the circular that has this unit among others. The sites in Batched were sent the unit only that way.
 	Batch   fusion.ID `cbor:"5,keyasint,omitzero"`
 	Batched tree.Set  `cbor:"6,keyasint,omitzero"`
 }

@@ -50,9 +50,9 @@ func (c *Change) vouchedCopy(h *state.HeldCircular, b op.Branch) *state.VouchedO
 	switch {
 	case x.Name == "":
 		return nil
-	case x.Op.Origin == self && t.Within(self, b.Via):
+	case x.Op.Origin == self && t.Within(self, b.Via): // our own op, on its way up
 		state.SetIf(&x.For, b.For, b.For != via)
-	case b.For == via && t.Within(b.Via, self):
+	case b.For == via && t.Within(b.Via, self): // on its way down, and for that neighbour alone
 		if x.Group = c.commonGroup(to, x.Op.Origin, b.Via); x.Group == nil {
 			return nil // we can't tell that it will be shown there
 		}
@@ -147,7 +147,7 @@ func (c *Change) thinID(to fusion.Site) fusion.ID {
 func (h host) Reached(circular fusion.ID, neighbour fusion.Site) {
 	held, there := state.HeldOf(h, circular)
 	switch sites := held.Pending().And(tree.SetOf(neighbour)); {
-	case !there || sites.Empty():
+	case !there || sites.Empty(): // the circular awaits no confirmation from this neighbour
 	case held.Own != nil:
 		h.confirmCircular(held, sites)
 	default:

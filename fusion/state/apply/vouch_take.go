@@ -37,7 +37,7 @@ func (c *Change) takeVouched(x state.VouchedOp, o *op.Op, _ uint64) error {
 }
 
 // tellUnshown tells the author of a vouched message if nobody here can read it: its copy was refused, or waits for its
-// group. Our acknowledgement would count as its arrival. That is taken back once the message is shown.
+// group. Our acknowledgement would otherwise count as its arrival. The refusal is withdrawn once the message is shown.
 func (c *Change) tellUnshown(inner *op.Op) {
 	if !state.IsUpgraded(c) || kv.Has(c, table.Done.OfID(inner.ID)) || kv.Has(c, toldRefusedKey(inner)) {
 		return
@@ -63,11 +63,12 @@ func (c *Change) assumeParties(m state.MessageOp, o *op.Op) {
 		return
 	}
 	x := state.VouchedOp{Op: *o, Name: m.From.String()}
-	if len(m.To) == 1 && m.To[0].Site() == o.Origin && state.KindOf(c, m.To[0]) == "" { // only a group's text is sent away
+	// A site sends us a text for one of its own numbers only if that number is a group.
+	if len(m.To) == 1 && m.To[0].Site() == o.Origin && state.KindOf(c, m.To[0]) == "" {
 		x.Group = new(groupPayload(state.Group{Number: m.To[0], Name: m.To[0].String(), Kind: state.TalkGroup}))
 	}
 	if !kv.Has(c, table.Copy.Of(m.From)) {
-		_ = c.assumeUnit(&x) // the message then waits for the definition
+		_ = c.assumeUnit(&x) // if that fails, the message waits for the definition
 	}
 	_ = c.assumeGroup(&x, o.Origin)
 }
@@ -134,7 +135,7 @@ func (c *Change) digestOf(o op.Op) fusion.ID {
 	return circularID(c.Encode(o))
 }
 
-// isVouchedAs reports whether a mark is that of an op. Those of release 0.4 include the incarnation.
+// isVouchedAs reports whether a mark has the digest of an op. The digests of release 0.4 include the incarnation.
 func (c *Change) isVouchedAs(v *state.Vouch, o op.Op) bool {
 	o.Audience = nil
 	return v.Digest == c.digestOf(o) || v.Digest == circularID(c.Encode(o))
@@ -193,7 +194,7 @@ func (c *Change) passOnVouched(x state.VouchedOp) {
 	c.sendCircular(ledger.Letter{Op: o}, to)
 }
 
-// mandateIn returns the mandate of a vouched message that we pass on for a site below, or nil.
+// mandateIn returns a Mandate if we pass a vouched message on for a site below, or nil. It notes how far that has come.
 func mandateIn(o *op.Op) *state.Mandate {
 	if inner := o.Inside(); inner != o && inner.Type == op.MessageSent {
 		return &state.Mandate{Author: inner.Origin, Reached: state.ReachedOp{Message: inner.ID}}
