@@ -122,12 +122,12 @@ func (c *Change) replacePhone(id fusion.ID, fresh state.EnrolledPhone) error {
 	if u, _ := kv.Get[state.Unit](c, table.Unit.Of(old.Unit)); !u.SelfNamed {
 		return refuse.Bad("bad_merge", "only a self-named person's enrolment can be replaced")
 	}
-	// Its log-in must not act as the other person, nor get into the groups for which it awaits approval.
+	// The old phone must not act as the other person, nor get into the groups for which it awaits approval.
 	old.Revoked, old.RevokedBy, old.Waits = c.At(), fresh.User, false
 	c.Delete(state.PhonePushKey(id))
 	c.savePhone(old)
 	c.Rules.On.PhoneReplaced.run(c, old, fresh)
-	if c.hasNoOtherLogin(old.User) { // or an administrator might disable this one, and think the person shut out
+	if c.hasNoOtherLogin(old.User) { // if it stayed, an administrator might disable it and think the person shut out
 		if err := c.DeleteUser(state.NameKey{Name: old.User}); err != nil {
 			return err
 		}
@@ -166,7 +166,8 @@ func (c *Change) revokePhone(x state.IDKey) error {
 	return err
 }
 
-// endPhone ends an enrolment for good, and the unit that was made for it.
+// endPhone ends an enrolment for good. It retires the unit that was made for a team's phone, unless the person can
+// still log in: as this user, or as another one after a merge.
 func (c *Change) endPhone(p state.EnrolledPhone, by string) error {
 	if p.Revoked != 0 {
 		return nil

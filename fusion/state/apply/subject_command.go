@@ -24,8 +24,8 @@ const (
 	// Holdable commands are people's work, such as a message or a warning. A node without a quorum carries them out,
 	// and holds them in its outbox. After a recovery they are proposed again.
 	Holdable
-	// FollowUp commands are what the site does about that work, such as sending a text. They are held too, so that it
-	// isn't done again. Nobody needs to hear of a refused one.
+	// FollowUp commands record what the site does about that work, such as sending a text. They are held too, so that
+	// the text isn't sent twice. Nobody needs to hear of a refused one.
 	FollowUp
 	// Passing commands, such as locations, are soon outdated. A node without a quorum applies them, and keeps none.
 	Passing

@@ -39,8 +39,8 @@ func (c *Change) checkTerminal(p state.Peer, self fusion.Site) error {
 	return nil
 }
 
-// greetTerminal sends its groups to a newly enrolled terminal. It knows nothing yet, so units that an earlier
-// terminal of the same number had are sent again.
+// greetTerminal sends a newly enrolled terminal its groups. Its record is empty, so we forget which units an earlier
+// terminal with the same number was sent.
 func (c *Change) greetTerminal(unit fusion.Number) {
 	for _, k := range kv.Keys(c, table.Told.Key(), kv.NoLimit) {
 		if k.LastSite() == unit.Terminal() {
@@ -164,7 +164,6 @@ func (c *Change) groupToTerminal(g state.Group, unit fusion.Number) {
 			Ends:      endOfGroup(c, g, c.Moment())}, []fusion.Site{unit.Terminal()})
 }
 
-// tellTerminalJoined tells a terminal that it has joined a group.
 func (c *Change) tellTerminalJoined(group, unit fusion.Number) {
 	if !c.isOurTerminal(unit) {
 		return
@@ -173,7 +172,6 @@ func (c *Change) tellTerminalJoined(group, unit fusion.Number) {
 	c.groupToTerminal(g, unit)
 }
 
-// tellTerminalLeft tells a terminal that it has left a group.
 func (c *Change) tellTerminalLeft(group, unit fusion.Number) {
 	if !c.isOurTerminal(unit) {
 		return

@@ -62,7 +62,7 @@ func (c *Change) openGuestLetter(from, dest fusion.Site, content op.Content) {
 		return
 	}
 	if from == o.Origin {
-		_ = c.meet(from) // without room for it, its letters are still shown
+		_ = c.meet(from) // its letters are shown even if we have too many peers to enrol it
 	}
 	if p := c.neighbour(o.Origin); p.IsGuest() && p.Enrolled() { // each letter prolongs its stay
 		p.Since = c.At()
@@ -73,7 +73,7 @@ func (c *Change) openGuestLetter(from, dest fusion.Site, content op.Content) {
 	switch o.Type {
 	case op.AlertChanged:
 		own.ID = o.ID.Derive("guest") // the home's own op about the alert must still count
-	case op.MessageSent: // under its own ID, so that it is shown once
+	case op.MessageSent: // it keeps its ID, so that the home's copy isn't shown as a second message
 	case op.ReceiptMade:
 		c.receiptOfGuest(o)
 		return
@@ -88,16 +88,19 @@ func (c *Change) receiptOfGuest(o *op.Op) {
 	x, err := state.OpPayload[receiptOp](o)
 	if m, _ := kv.Get[state.Message](c, table.Message.OfID(x.Message)); err == nil &&
 		slices.Contains(m.To, x.Recipient) && x.Recipient == o.Origin.Unit() {
-		_ = c.takeReceipt(x, inHomesName(o), 0) // a malformed one is its home's to refuse
+		_ = c.takeReceipt(x, inHomesName(o), 0) // only the home site refuses a malformed receipt
 	}
 }
 
 // takeHostsReading reports whether a receipt is from a host of our terminal. If the host's dispatcher has read the
 // message, it counts as read here too.
 func (c *Change) takeHostsReading(m state.Message, x receiptOp, from fusion.Site) bool {
-	if c.IsTerminal() || !c.isOurTerminal(m.From) || state.MemberOf(c, from).Site == 0 ||
-		!m.DutyRoom || c.checkSentTo(m, x.Recipient, from) == nil || slices.Contains(m.To, fusion.NewNumber(from, 0)) {
+	mayBeHost := !c.IsTerminal() && c.isOurTerminal(m.From) && state.MemberOf(c, from).Site != 0
+	if !mayBeHost || !m.DutyRoom {
 		return false
+	}
+	if c.checkSentTo(m, x.Recipient, from) == nil || slices.Contains(m.To, fusion.NewNumber(from, 0)) {
+		return false // an ordinary receipt: the message was addressed to that reader, or to that site's duty room
 	}
 	if last := x.Steps[len(x.Steps)-1]; last.State >= state.Read {
 		c.markRead(m, state.ForeignName(last.By, from))

@@ -85,7 +85,7 @@ func (c *Change) alertFromHome(x state.AlertOp, o *op.Op, _ uint64) error {
 	return nil
 }
 
-// orderFromHome keeps a list with the terminal as its only entry. The ops and the mail may come in any sequence.
+// orderFromHome stores an order as a RollCall whose only entry is the terminal. Its ops and mail come in any sequence.
 func (c *Change) orderFromHome(x orderOp, o *op.Op, _ uint64) error {
 	if x.ID.IsZero() || x.Start <= 0 {
 		return refuse.Bad("bad_payload", "an order has an ID and a start")

@@ -63,7 +63,8 @@ func UnitSubject() Subject {
 // SetUnit creates or changes one of our units. SelfNamed and Into keep their stored values.
 func (c *Change) SetUnit(u state.Unit) error {
 	old, _ := kv.Get[state.Unit](c, table.Unit.Of(u.Number))
-	if u.SelfNamed, u.Into = old.SelfNamed, old.Into; u.Into != 0 && !u.Revoked {
+	u.SelfNamed, u.Into = old.SelfNamed, old.Into
+	if u.Into != 0 && !u.Revoked {
 		c.Target = u.Number.String()
 		return refuse.Conflict("person_merged", "%s was merged into %s", u.Number, u.Into)
 	}

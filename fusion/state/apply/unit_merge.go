@@ -65,7 +65,7 @@ func (c *Change) merge(from, into state.Unit) error {
 		return refuse.Conflict("too_many_merged", "at most %d entries are merged into one", maxEntries)
 	}
 	c.saveSamePerson(all)
-	// It is revoked before it leaves its groups, or their urgent messages would go on waiting for it.
+	// The old entry is revoked before it leaves its groups, or their urgent messages would go on waiting for it.
 	from.Revoked, from.Into = true, into.Number
 	c.Save(table.Unit.Of(from.Number), from)
 	for _, step := range []func(from, into fusion.Number) error{c.mergeGroups, c.mergeLogins, c.mergeContacts} {
@@ -130,7 +130,7 @@ func (c *Change) mergeContacts(from, into fusion.Number) error {
 	if both := x.Duty + "、" + old.Duty; x.Duty != "" && !hasDuty && len(both) <= state.MaxName {
 		x.Duty = both // warnings choose people by their duties
 	}
-	other := func(n fusion.Number) fusion.Number {
+	other := func(n fusion.Number) fusion.Number { // 0 if n was deleted, or is the merged person
 		if n = state.CurrentNumber(c, n); n == into || !kv.Has(c, table.Unit.Of(n)) {
 			return 0
 		}
@@ -204,7 +204,7 @@ func (c *Change) vet(x state.Vetting) error {
 	return c.StoreUnit(u)
 }
 
-// admitPhone ends a phone's wait for a dispatcher, and says whose it is.
+// admitPhone gives a phone to its owner. If it has waited for a dispatcher's approval, the owner joins its groups.
 func (c *Change) admitPhone(p state.EnrolledPhone, owner fusion.Number) error {
 	var arrival state.Arrival
 	if p.Waits {

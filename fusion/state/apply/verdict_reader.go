@@ -18,8 +18,8 @@ func WithVerdicts(cmd command.Command) command.Command {
 	return textReader(reply.Triage).addVerdicts(cmd)
 }
 
-// WithVerdictsOf04 is WithVerdicts before the upgrade is confirmed. Release 0.4 knows no requests, and would let one
-// wait for nobody. So a request is a plea if it has words of distress, and otherwise unclear.
+// WithVerdictsOf04 is WithVerdicts before the upgrade is confirmed. Release 0.4 doesn't know the verdict "request", and
+// wouldn't hold such a text for a dispatcher. So a request is a plea if it has words of distress, and else unclear.
 func WithVerdictsOf04(cmd command.Command) command.Command {
 	read := func(text string) reply.Meaning {
 		said := reply.Triage(text)
@@ -27,7 +27,7 @@ func WithVerdictsOf04(cmd command.Command) command.Command {
 		return said
 	}
 	if cmd.Type == command.MessagePost {
-		if m, err := Payload[state.Message](cmd); err == nil && m.Verdict == state.VerdictRequest { // a gateway's
+		if m, err := Payload[state.Message](cmd); err == nil && m.Verdict == state.VerdictRequest { // set by a gateway
 			m.Verdict = state.VerdictUnclear.Graver(state.VerdictOf(read(m.Text), false))
 			if payload, err := command.Marshal(m); err == nil {
 				cmd.Payload = payload
@@ -85,7 +85,7 @@ func (read textReader) verdictsInLetter(letter state.RelayLetter) []command.Verd
 	return []command.Verdict{read.judge(o.ID, x.Text, x.Attachments)}
 }
 
-// judge returns the verdict on a text. One with a file or a figure needs a human, since no program evaluates those.
+// judge returns the verdict on a text. A text with a file or a figure needs a human, since no program evaluates those.
 func (read textReader) judge(id fusion.ID, text string, files []state.Attachment) command.Verdict {
 	said := read(text)
 	return command.Verdict{Text: id, Verdict: string(state.VerdictOf(said, len(files) > 0 || said.HasFigure))}

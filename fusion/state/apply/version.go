@@ -45,6 +45,7 @@ func (m *Machine) Extended(version uint32, t command.Type) *Machine {
 func (c *Change) raiseVersion(v state.VersionChange) error {
 	c.Target = "version"
 	old := state.VersionOf(c)
+	// The command may repeat the present version only while the migration still has indexes to add.
 	if v.Version < old || (v.Version == old && (old < state.PreviousVersion || state.IsMigrated(c))) {
 		return refuse.Conflict("version_lower", "the site is at version %d already", old)
 	}
