@@ -18,7 +18,7 @@ import (
 // of an SOS key. The first press raises an alert. Further presses of that device are gathered into the same alert,
 // until a dispatcher takes (acknowledges) it.
 
-// Holds reports whether a request raised the alert, or is one of the latest that were gathered into it.
+// Holds reports whether a request ID is one of the alert's presses: the first, or one of the latest further ones.
 func (a Alert) Holds(request fusion.ID) bool {
 	return a.ID == request || slices.Contains(a.Gathered, request)
 }
@@ -98,7 +98,7 @@ func CurrentAlerts(r kv.Source, clearedFrom Millis) []Alert {
 // AlertPress is what one press has added to an alert. Further presses change the text and the place, and a review must
 // tell when each was known.
 type AlertPress struct {
-	At   Millis   `cbor:"1,keyasint"` // of a further press at another site only the arrival is known
+	At   Millis   `cbor:"1,keyasint"` // for a further press at another site this is its arrival here
 	Came Millis   `cbor:"2,keyasint"`
 	Text string   `cbor:"3,keyasint,omitempty"` // the new lines
 	Lat  *float64 `cbor:"4,keyasint,omitempty"`
@@ -147,10 +147,11 @@ func NewLines(earlier, text string) string {
 func (a Alert) MovedTo(f Fix) bool {
 	const (
 		metresPerDegree = 111e3
-		scatter         = 100 // metres
+		scatter         = 100 // metres by which fixes of one place may differ
 	)
-	isOwnKey := a.IsFrom("phone ", "user ", TerminalDevice, RadioPrefix)
-	if !isOwnKey || a.Lat == nil || a.Lon == nil || f.Unit != a.Unit || f.At <= max(a.Raised, a.Pressed) {
+	fromOwnDevice := a.IsFrom("phone ", "user ", TerminalDevice, RadioPrefix)
+	isLaterFixOfCaller := f.Unit == a.Unit && f.At > max(a.Raised, a.Pressed)
+	if !fromOwnDevice || a.Lat == nil || a.Lon == nil || !isLaterFixOfCaller {
 		return false
 	}
 	degrees := math.Hypot(f.Lat-*a.Lat, (f.Lon-*a.Lon)*math.Cos(f.Lat*math.Pi/180))
@@ -162,9 +163,9 @@ func (a Alert) MovedTo(f Fix) bool {
 func (a Alert) Following(f Fix) Alert {
 	const maxAge = Millis(3600e3)
 	switch {
-	case a.MovedTo(f):
+	case a.MovedTo(f): // the note says "(moved since the call for help; place from the last fix)"
 		a.Lat, a.Lon, a.Text = &f.Lat, &f.Lon, "（求救后已移动，位置取自最后一次定位）"+a.Text
-	case (a.Lat == nil || a.Lon == nil) && f.At >= a.Raised-maxAge:
+	case (a.Lat == nil || a.Lon == nil) && f.At >= a.Raised-maxAge: // "(place from the last fix)"
 		a.Lat, a.Lon, a.Text = &f.Lat, &f.Lon, "（位置取自最后一次定位）"+a.Text
 	}
 	return a
@@ -215,7 +216,7 @@ type AlertOp struct {
 	AckedPos  fusion.Number `cbor:"11,keyasint,omitempty"`
 	ClearedAt Millis        `cbor:"12,keyasint,omitempty"`
 	ClearedBy string        `cbor:"13,keyasint,omitempty"`
-	First     Millis        `cbor:"14,keyasint,omitempty"` // only among members of the tree: an older site would hold the op
+	First     Millis        `cbor:"14,keyasint,omitempty"` // sent only to members of the tree: older sites can't read it
 	Carries   uint8         `cbor:"15,keyasint,omitempty"` // see carriedCode
 }
 
@@ -294,7 +295,8 @@ func HelperGroups(r kv.Source, alert fusion.ID) (groups []Group) {
 	return groups
 }
 
-// AlertOfRescue returns the alert that a group was made for, or the one in which later presses continue it.
+// AlertOfRescue returns the alert that a helpers' group was made for. If a later press has opened a new alert in its
+// place (Alert.Into), it returns that alert instead.
 func (v *View) AlertOfRescue(g Group) (Alert, error) {
 	alert, err := v.Alert(g.Alert)
 	for seen := []fusion.ID{}; err == nil && !alert.Into.IsZero() && !slices.Contains(seen, alert.Into); {
@@ -322,7 +324,8 @@ func (v *View) ExerciseOfAlert(a Alert) (string, error) {
 	})
 }
 
-// QuietCopy is an SOS of a site below, which that site is still expected to take. It is no alert here.
+// QuietCopy is what we keep of an untaken SOS of a site below, in case that site falls silent. Until then the copy
+// isn't shown here as an alert.
 type QuietCopy struct {
 	Alert fusion.ID
 	From  fusion.Site

@@ -33,7 +33,7 @@ const (
 	CarriedUnread     Carried = "unread"     // all other unread texts, and missed calls
 )
 
-// CarriedCodes gives each kind its number in an op. An SOS has 0.
+// CarriedCodes lists the kinds, each at the index that stands for it in an op. An SOS has 0.
 func CarriedCodes() []Carried { return []Carried{"", CarriedPlea, CarriedCasualties, CarriedUnread} }
 
 // CarriedTidying forgets the carriers of parts that no longer wait. The first such command also notes when this site
@@ -57,8 +57,8 @@ func (a Alert) Matter() fusion.ID {
 	return id
 }
 
-// TakesMore reports whether further parts may be added to an untaken carrier. One for unread texts is closed to them
-// once a site above was asked, since that site would take over texts that it was never told of.
+// TakesMore reports whether further parts may be added to an untaken carrier. A carrier of unread texts takes none once
+// a site above was asked to take it, since that site would take over texts that it was never told of.
 func (a Alert) TakesMore() bool { return a.Carries != CarriedUnread || len(a.Calls) == 0 }
 
 // Carried returns what an op's alert carries. An unknown kind, from a later release, counts as a plea.

@@ -57,7 +57,8 @@ func (v *View) Climbs() ([]Climb, error) {
 func isLeftToParent(r kv.Source, a Alert) bool {
 	self, _ := kv.Get[Site](r, table.Site.Key())
 	above, next := SitesAbove(r, self.Number), RoutesOf(r).Next
-	for len(above) > 1 && slices.Contains(above[1:], next.Get(above[0])) { // that site stands in for a silent parent
+	// If the route to the parent is a detour through a higher site, that site takes the parent's place.
+	for len(above) > 1 && slices.Contains(above[1:], next.Get(above[0])) {
 		above = above[1:]
 	}
 	if len(above) == 0 || !ThinNeighbours(r, self.Number).Has(above[0]) {
@@ -65,8 +66,8 @@ func isLeftToParent(r kv.Source, a Alert) bool {
 	}
 	parent := above[0]
 	hasOtherWay := func(s fusion.Site) bool { return next.Get(s) != parent || kv.Has(r, table.Peer.OfSite(s)) }
-	getsIt := a.CallsInvolve(parent) || (a.Unit.Site() == self.Number && SharedBy(r, a.Group, parent))
-	return getsIt && !slices.ContainsFunc(above[1:], hasOtherWay)
+	parentGetsAlert := a.CallsInvolve(parent) || (a.Unit.Site() == self.Number && SharedBy(r, a.Group, parent))
+	return parentGetsAlert && !slices.ContainsFunc(above[1:], hasOtherWay)
 }
 
 // ClimbOf finds the site to ask next: the nearest one above all those that have the alert, unless this site
@@ -120,8 +121,8 @@ func bestCallTo(r kv.Source, a Alert, s fusion.Site) (best AlertCall) {
 	return best
 }
 
-// gotThroughGroup reports whether a site that shares an alert's group has the alert from there. Only the unit's own
-// site can tell: it sends to each sharer itself, and may not have enrolled that one, or be cut off from it.
+// gotThroughGroup reports whether the site s got an alert as a sharer of its group. Only the unit's own site can tell,
+// since it sends to each sharer itself. A sharer that it hasn't enrolled, or can't reach, has got nothing.
 func gotThroughGroup(r kv.Source, a Alert, self, s fusion.Site) bool {
 	if !SharedBy(r, a.Group, s) || Owes(r, s, AlertRef(a.ID)) {
 		return false // s is no sharer, or we still owe it the alert

@@ -30,7 +30,7 @@ type ZoneVisit struct {
 const (
 	// ZoneDevice is the prefix of Alert.Device for a danger zone's alert. The zone's ID follows.
 	ZoneDevice = "zone "
-	// ZoneHeading begins each line of such an alert. Older sites go by this.
+	// ZoneHeading ("[danger zone]") begins each line of such an alert. Older sites recognise the alert by it.
 	ZoneHeading = "【危险区】"
 	// MaxZoneVisits limits the people who are remembered in one zone.
 	MaxZoneVisits = 10_000
@@ -58,13 +58,16 @@ func (a Alert) OfZone() bool {
 func (v *View) InAlertedZone(unit fusion.Number) (bool, error) {
 	open, err := v.OpenAlerts()
 	for _, a := range open {
-		zone, noZone := fusion.ParseID(strings.TrimPrefix(a.Device, ZoneDevice))
-		if !a.IsFrom(ZoneDevice) || noZone != nil {
+		zone, parseErr := fusion.ParseID(strings.TrimPrefix(a.Device, ZoneDevice))
+		if !a.IsFrom(ZoneDevice) || parseErr != nil {
 			continue
 		}
 		x, err := v.ZoneVisits(zone)
-		if err != nil || slices.ContainsFunc(x.Visits, func(visit ZoneVisit) bool { return visit.Unit == unit }) {
-			return err == nil, err
+		if err != nil {
+			return false, err
+		}
+		if slices.ContainsFunc(x.Visits, func(visit ZoneVisit) bool { return visit.Unit == unit }) {
+			return true, nil
 		}
 	}
 	return false, err

@@ -39,8 +39,8 @@ type ExerciseBeginning struct {
 // MaxExercise is the longest time that an exercise can be set to, in seconds.
 const MaxExercise = 7 * 24 * 3600
 
-// Admits reports whether something with this mark may leave through a gateway while x goes on. Things without
-// a mark always may. Those of an earlier exercise, or of another site's, never may.
+// Admits reports whether something with this mark may leave through a gateway during the exercise x. Real things, which
+// have no mark, always may. Things of an earlier exercise, or of another site's exercise, never may.
 func (x Exercise) Admits(gateway, mark string) bool {
 	return mark == "" || (mark == x.Name && slices.Contains(x.Gateways, gateway))
 }
@@ -151,8 +151,9 @@ func (v *View) Injects(exercise fusion.ID) ([]Inject, error) {
 	return all[Inject](v, InjectsOf(exercise))
 }
 
-// OwnMark returns the exercise's mark that a new alert keeps. An answer to an exercise's warning keeps none, since the
-// person may really need help. Nor does a field terminal's alert, since earlier releases mark them all.
+// OwnMark returns the exercise's mark that a new alert keeps. A request for help in answer to an exercise's warning
+// loses its mark, since the person may really need help. So does a field terminal's alert, since terminals of earlier
+// releases mark every alert during an exercise.
 func (a Alert) OwnMark() string {
 	if a.IsFrom(AnswerDevice, TerminalDevice) {
 		return ""
@@ -169,8 +170,8 @@ func (a Alert) IsOutside(x Exercise) bool {
 	return a.IsFrom(EmergencyCall, OutsideText, AnswerDevice, ZoneDevice) || DeniesExercise(a.Text)
 }
 
-// ExerciseOfMessage returns the exercise's mark that a held message will have when it is recorded. It predicts the rule
-// staysReal of package apply.
+// ExerciseOfMessage returns the exercise's mark that a message in a node's outbox will have when it is recorded. It
+// predicts the rule staysReal of package apply.
 func (v *View) ExerciseOfMessage(m Message) (string, error) {
 	return kv.Ask(v.r, func(r kv.Source) string {
 		site, _ := kv.Get[Site](r, table.Site.Key())

@@ -44,8 +44,8 @@ func MessageBySeq(r kv.Source, seq uint64) (Message, bool) {
 
 func LateMessagesKey(to fusion.Number) kv.Key { return table.MessageCame.Named("l").Number(to) }
 
-// LateMessagesTo visits the ordinary messages to a group, unit or position that came long after their stamps, the
-// last to come first. MessagesToHeed has the others.
+// LateMessagesTo visits the messages to a group, unit or position that came long after their stamps, the last to come
+// first. It omits those that MustBeHeeded: MessagesToHeed has them.
 func (v *View) LateMessagesTo(to fusion.Number) iter.Seq2[Message, error] {
 	return walk(v, LateMessagesKey(to), nil, kv.Descending, loadMessage)
 }
@@ -59,9 +59,9 @@ func loadMessage(s kv.Source, _ kv.Key, id []byte) (Message, bool) {
 	return kv.Get[Message](s, table.Message.OfID(fusion.ID(id)))
 }
 
-// MessageCame returns when this site learned of a message, for reviews. Its own times may not tell: they are from
-// another site's clock, or from one that was ahead. It is 0 for most of our messages, and for those that an older
-// release stored.
+// MessageCame returns when this site learned of a message, for reviews. The message's own times may be from another
+// site's clock, or from a clock that was ahead. The result is 0 for most of our own messages, and for those that an
+// older release stored.
 func (v *View) MessageCame(id fusion.ID) (Millis, error) {
 	at, _, err := kv.Find[Millis](v.r, MessageCameKey(id))
 	return at, err
@@ -72,7 +72,8 @@ func (v *View) EachMessageCame(from Millis, visit func(came Millis, m Message) b
 	return oldest(v, MessagesCameKey(), from, table.Message.OfID, visit)
 }
 
-// FileCame returns when another site's attachment was all here. It is 0 for ours, and if an older release took it.
+// FileCame returns when the last part of another site's attachment arrived. It is 0 for our own attachments, and for
+// those that an older release stored.
 func (v *View) FileCame(hash string) (Millis, error) {
 	f, _, err := kv.Find[StoredFile](v.r, table.File.Named(hash))
 	return f.Came, err

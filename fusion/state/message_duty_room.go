@@ -33,7 +33,7 @@ type Unclear struct {
 }
 
 // PleaOf returns a Plea if a message's words call for help, and otherwise nil. A message without a verdict is also a
-// plea if the duty room must sign for it. A text from outside never is: it has its own mark.
+// plea if the duty room must sign for it. A text from outside is never a plea, since Outside marks it already.
 func PleaOf(m Message) *Plea {
 	if m.Outside == nil && (m.InDistress() || (m.Verdict == "" && m.DutyRoom && m.Sign)) {
 		return &Plea{}
@@ -66,8 +66,8 @@ func (m Message) ReadAtDesk() bool {
 	return reader != nil && *reader != ""
 }
 
-// IsSignedByTaking reports whether the dispatcher who takes a text thereby signs for the whole duty room. An order is
-// confirmed by each one on its list.
+// IsSignedByTaking reports whether the dispatcher who takes a text thereby signs for the whole duty room. That never
+// holds for an order, since each person on its list must confirm it.
 func (m Message) IsSignedByTaking() bool {
 	return m.Sign && m.DutyRoom && m.DeskReader() != nil && m.Order.IsZero()
 }
@@ -89,12 +89,12 @@ func (v *View) AllUnreadTexts() iter.Seq2[Message, error] {
 	return v.messagesIn(table.UnreadText.Key())
 }
 
-// UnreadTextsOf is AllUnreadTexts for one writer. It lacks those that release 0.3 or earlier has stored.
+// UnreadTextsOf is AllUnreadTexts for one writer. It lacks the texts that release 0.3 or earlier has stored.
 func (v *View) UnreadTextsOf(writer fusion.Number) iter.Seq2[Message, error] {
 	return v.messagesIn(table.UnreadOf.Of(writer))
 }
 
-// UnreadWriters returns everybody who has UnreadTextsOf, for marking a long list.
+// UnreadWriters returns the writers of unread texts, so that a long list of people can be marked with one query.
 func (v *View) UnreadWriters() (map[fusion.Number]bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) map[fusion.Number]bool {
 		writers := map[fusion.Number]bool{}

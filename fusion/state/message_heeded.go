@@ -65,7 +65,7 @@ func loadHeeded(to fusion.Number) func(kv.Source, kv.Key, []byte) (Message, bool
 // Follower is a message that a person has got, and that may overtake earlier ones.
 type Follower struct {
 	Message
-	IsOwn bool // otherwise the person only listens in its groups, and it counts only for those groups' texts
+	IsOwn bool // it is addressed to the person; if they only listen in its group, it overtakes only texts there
 
 	orderAt Millis // for a call-off: when its order was given, or 0 if that was before all followers
 }
@@ -88,6 +88,7 @@ func DateCallOffs(oldestFirst []Follower) {
 func Overtakers(text Message, oldestFirst []Follower) iter.Seq[int] {
 	return func(yield func(int) bool) {
 		first := sort.Search(len(oldestFirst), func(i int) bool { return oldestFirst[i].At >= text.At })
+		// Skip ahead to the first follower that can overtake the text and has other words.
 		for first < len(oldestFirst) && (oldestFirst[first].Text == text.Text || !oldestFirst[first].follows(&text)) {
 			first++
 		}
@@ -100,12 +101,12 @@ func Overtakers(text Message, oldestFirst []Follower) iter.Seq[int] {
 }
 
 // follows reports whether f can overtake a text: it is newer, is meant for the same person, and both are real or both
-// an exercise's. The call-off of an earlier order can't overtake an order, since people would take it for that order's
-// end.
+// belong to an exercise. The call-off of an earlier order can't overtake a later order, since people would think that
+// the later order has ended.
 func (f *Follower) follows(text *Message) bool {
 	isNewer := f.At > text.At || (f.At == text.At && text.Seq != 0 && f.Seq > text.Seq)
 	isSame := f.ID == text.ID || (!f.Order.IsZero() && f.Order == text.Order)
 	isMeant := f.IsOwn || slices.ContainsFunc(f.To, func(n fusion.Number) bool { return slices.Contains(text.To, n) })
-	endsEarlier := !text.Order.IsZero() && !f.CallsOff.IsZero() && f.CallsOff != text.Order && f.orderAt < text.At
-	return isNewer && !isSame && !endsEarlier && isMeant && (f.Exercise == "") == (text.Exercise == "")
+	callsOffEarlier := !text.Order.IsZero() && !f.CallsOff.IsZero() && f.CallsOff != text.Order && f.orderAt < text.At
+	return isNewer && !isSame && !callsOffEarlier && isMeant && (f.Exercise == "") == (text.Exercise == "")
 }

@@ -17,7 +17,7 @@ type Devices uint8
 // The kinds of device. Only an account shows messages.
 const (
 	HasAccount Devices = 1 << iota
-	HasRadio           // it is a gateway's channel or a field terminal
+	HasRadio           // the unit is a gateway's channel, or is or has a field terminal
 	HasExtension
 	HasMobile
 )

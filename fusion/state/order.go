@@ -32,7 +32,7 @@ func (r RollCall) Stands(now Millis) bool {
 	return !exerciseMayBeOver && now-r.HereSince() < OrderLapsesAfter
 }
 
-// OrderLapsesAfter is how long an order stands if no word of its call-off can be expected.
+// OrderLapsesAfter is how long an order stands if this site can't expect to be told when it is called off.
 const OrderLapsesAfter = Millis(24 * 3600e3)
 
 // GivenHere reports whether this site gave the order.
@@ -42,13 +42,17 @@ func (r RollCall) GivenHere() bool { return r.Site == 0 }
 func (m Message) IsPartnersOrder() bool { return !m.Order.IsZero() && m.Order == m.ID }
 
 // UnderOrder reports whether an order stands for a person or a group, so that an all-clear mustn't send them back.
-// exercise is the all-clear's: an exercise's order doesn't concern a real one.
+// exercise is the all-clear's mark. A real all-clear ignores the orders of exercises.
 func (v *View) UnderOrder(n fusion.Number, exercise string, now Millis) (bool, error) {
 	for r, err := range v.StandingOrdersOf(n, now) {
-		if err != nil || r.Exercise == "" || exercise != "" {
-			return err == nil, err
+		if err != nil {
+			return false, err
+		}
+		if r.Exercise == "" || exercise != "" {
+			return true, nil
 		}
 	}
+	// Partners' orders are found by their messages.
 	return kv.Ask(v.r, func(s kv.Source) bool {
 		groups := append(groupsOfUnit(s, n), n)
 		orders := lastingPartnersOrders(s, groups, v.moment(now))
@@ -98,8 +102,8 @@ func (v *View) CallOffUnfinished(order fusion.ID) (bool, error) { return v.has(U
 // OrderMessageID returns the ID of an order's message.
 func OrderMessageID(order fusion.ID) fusion.ID { return order.Derive("message") }
 
-// OrderMessageIDs returns the IDs of an order's message and of its possible copies. A copy goes to people outside
-// the groups for whom the message has no room.
+// OrderMessageIDs returns the IDs of an order's message and of its possible copies. A message has at most MaxRecipients
+// addresses, so further people outside the order's groups get copies of it.
 func OrderMessageIDs(order fusion.ID) []fusion.ID {
 	ids := []fusion.ID{OrderMessageID(order)}
 	for i := range MaxOrdered/MaxRecipients + 1 {

@@ -8,8 +8,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// An order's account has one entry for everybody who was addressed. Every figure that a page, a log or a review gives
-// for an order comes from here.
+// An order is stored as a RollCall (see order.go), whose list may be incomplete. The order's account is that list made
+// complete: one entry for everybody who was addressed. Every figure that a page, a log or a review gives for an order
+// comes from here.
 
 // Totals are the figures of an account.
 type Totals struct {
@@ -48,14 +49,16 @@ func (v *View) Account(r RollCall) (RollCall, error) {
 	return r, err
 }
 
-// withAllAddressed adds the members whom the list doesn't have yet, and the latest signatures. Somebody who joins a
-// group after the calling wasn't addressed, but other sites may name their people late, and release 0.3 cut its lists.
+// withAllAddressed returns the list with the addressed members that it lacks, and with the latest signatures.
 func (r RollCall) withAllAddressed(s kv.Source) []RollEntry {
 	self, _ := kv.Get[Site](s, table.Site.Key())
 	entries := slices.Clone(r.Called)
 	for _, unit := range r.UnlistedNow(s) {
 		isOurs := unit.InBook() || unit.Site() == self.Number
-		if r.End == 0 || !isOurs || len(r.Called) == MaxRolled {
+		// Somebody who joins a group after the calling wasn't addressed. But other sites may name their people late,
+		// and release 0.3 cut its lists at MaxRolled.
+		stillCalling, mayBeCut := r.End == 0, len(r.Called) == MaxRolled
+		if stillCalling || !isOurs || mayBeCut {
 			entries = append(entries, RollEntry{Unit: unit, State: RollWaiting, Absent: true})
 		}
 	}
@@ -67,7 +70,7 @@ func (r RollCall) withAllAddressed(s kv.Source) []RollEntry {
 		TickOffSigned(s, signed, id)
 	}
 	for i, e := range signed {
-		if r.CalledOff == 0 || e.At <= r.CalledOff {
+		if r.CalledOff == 0 || e.At <= r.CalledOff { // a signature after the call-off confirms nothing
 			entries[i] = e
 		}
 	}

@@ -10,10 +10,12 @@ import (
 )
 
 // A person may hear of an order late, when a newer one has changed it. This file finds those newer orders, so that they
-// are shown or read out with it. Overtakers in message_heeded.go has the rule.
+// are shown or read out with it. Overtakers in message_heeded.go has the rule. An order is stored as a RollCall (its
+// list), and its text as a Message.
 
-// LaterOrdersFor returns the messages of the orders that may have overtaken one for a person, the newest first, each
-// with its order's start as its time. They count even if they were confirmed or called off, and include partners'.
+// LaterOrdersFor returns the messages of the orders that may have overtaken an order for a person, the newest first.
+// Each has its order's start as its time. Orders count even if they were confirmed or called off, or if a partner gave
+// them.
 func (v *View) LaterOrdersFor(order fusion.ID, unit fusion.Number) (list []Message, err error) {
 	if order.IsZero() {
 		return nil, nil
@@ -21,22 +23,22 @@ func (v *View) LaterOrdersFor(order fusion.ID, unit fusion.Number) (list []Messa
 	u, _ := v.Unit(unit)
 	var first Message
 	followers, err := kv.Ask(v.r, func(s kv.Source) []Follower {
-		const clocksDiffer = Millis(3600e3)
+		const clockMargin = Millis(3600e3) // other sites' clocks may be behind ours
 		first = firstMessageOf(s, order)
 		first.At, first.To = startOfOrder(s, first), openGroupsAmong(s, first.To)
-		since := first.At - clocksDiffer
+		since := first.At - clockMargin
 		if u.IsPartners() {
-			first.To = nil // it listens in no open group, but reads the disclosed ones
+			first.To = nil // a partner's device listens in no open group; it reads what is disclosed to it
 			return allOrdersSince(s, since)
 		}
 		return ordersTo(s, slices.Concat(groupsOfUnit(s, unit), first.To, []fusion.Number{unit}), since)
 	})
-	includes := func(to fusion.Number) bool {
+	reachesUnit := func(to fusion.Number) bool {
 		_, isMember, _ := kv.Find[Member](v.r, MemberKey(to, unit))
 		return isMember || to == unit
 	}
 	for i, f := range followers {
-		followers[i].IsOwn = slices.ContainsFunc(f.To, includes) || (u.IsPartners() && v.deviceReads(unit, f.Message))
+		followers[i].IsOwn = slices.ContainsFunc(f.To, reachesUnit) || (u.IsPartners() && v.deviceReads(unit, f.Message))
 	}
 	slices.SortStableFunc(followers, func(a, b Follower) int {
 		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Seq, b.Seq))
@@ -58,7 +60,7 @@ func (v *View) LatestOrderText(order fusion.ID, unit fusion.Number) (string, err
 
 // firstMessageOf returns an order's message, or a substitute made from its list if there is none.
 func firstMessageOf(s kv.Source, order fusion.ID) Message {
-	for _, id := range []fusion.ID{OrderMessageID(order), order} { // the second is a partner's
+	for _, id := range []fusion.ID{OrderMessageID(order), order} { // a partner's order has its message's ID
 		if m, there := kv.Get[Message](s, table.Message.OfID(id)); there {
 			m.Order = order
 			return m
@@ -96,7 +98,7 @@ func openGroupsAmong(s kv.Source, numbers []fusion.Number) []fusion.Number {
 	})
 }
 
-// allOrdersSince reads the orders' messages, but none of their long lists.
+// allOrdersSince lists the messages of all orders since a time. It reads only the keys of their lists, which are long.
 func allOrdersSince(s kv.Source, since Millis) (list []Follower) {
 	for _, k := range RollCallKeysSince(s, since) {
 		for _, id := range OrderMessageIDs(k.LastID()) {
