@@ -63,7 +63,7 @@ func (s Statement) Check() error {
 	return nil
 }
 
-// Answers turns the statement into answers, each with the time, means and version of origin.
+// Answers turns the statement into answers. Each starts as a copy of origin, which has the time, means and version.
 func (s Statement) Answers(origin Answer) Answers {
 	yesOrNo := func(said *bool) Answer {
 		if said == nil {
@@ -95,18 +95,19 @@ func (x Answers) With(other Answers) Answers {
 	return x
 }
 
-// Chinese puts the answers into Chinese words, such as 已到岗，已转移 35 人，需要支援. It is empty if there are none.
+// Chinese puts the answers into Chinese words, such as 已到岗，已转移 35 人，需要支援
+// ("at the post, 35 people moved, needs help"). It is empty if there are none.
 func (x Answers) Chinese() string {
 	moved := fmt.Sprintf("已转移 %d 人", x.Moved.Value)
 	if x.Moved.Whole {
-		moved = "辖区合计" + moved
+		moved = "辖区合计" + moved // "in the whole division"
 	}
 	var parts []string
 	add := func(a Answer, yes, no string) {
 		words := no
 		SetIf(&words, yes, a.Yes())
 		if a.Means == ByOperator {
-			words += "（值班员登记）"
+			words += "（值班员登记）" // "(entered by a dispatcher)"
 		}
 		if a.Given() {
 			parts = append(parts, words)
@@ -132,6 +133,7 @@ func (k NoticeKind) TakesAnswers() bool { return k.Warns() || k == CallList }
 
 // MessagesOf lists the messages of n's warning that take answers, the newest first.
 func MessagesOf(r kv.Source, n Notice) []Notice {
+	// Walk the chain in both directions. The zero ID counts as seen, since it stands for "not replaced".
 	list, seen := []Notice{n}, map[fusion.ID]bool{n.ID: true, {}: true}
 	for i := 0; i < len(list) && len(list) < MaxFollowed; i++ {
 		for _, id := range append([]fusion.ID{list[i].ReplacedBy}, list[i].Replaces...) {
@@ -146,8 +148,8 @@ func MessagesOf(r kv.Source, n Notice) []Notice {
 	return slices.DeleteFunc(list, func(m Notice) bool { return !m.Kind.TakesAnswers() || m.Exercise != n.Exercise })
 }
 
-// AnswerDevice is the prefix of Alert.Device for a recipient who needs help. Their unit follows, since the
-// alert's own can't name somebody who is only in the address book.
+// AnswerDevice is the prefix of Alert.Device for a recipient who needs help. The recipient's number follows, since
+// Alert.Unit can't name somebody who is only in the address book.
 const AnswerDevice = "answer of "
 
 // HelpAlert returns the alert for a recipient who needs help. how says by which way they have said so. The alert
@@ -168,8 +170,9 @@ func (a Alert) PersonInNeed() fusion.Number {
 
 // IsFollowedBy reports whether a message has further words of the person who raised an SOS.
 func (a Alert) IsFollowedBy(m Message) bool {
-	return a.Carries == "" && !a.OfZone() && a.PersonInNeed() == m.From && m.At >= cmp.Or(a.First, a.Raised) &&
-		(a.Exercise == "" || a.Exercise == m.Exercise)
+	isSOS := a.Carries == "" && !a.OfZone()
+	realOrSameExercise := a.Exercise == "" || a.Exercise == m.Exercise
+	return isSOS && a.PersonInNeed() == m.From && m.At >= cmp.Or(a.First, a.Raised) && realOrSameExercise
 }
 
 // AnswerRow repeats a recipient's answers, so that a sum needn't read the people who have none.
@@ -193,7 +196,7 @@ func (s AnswerSum) plus(t AnswerSum) AnswerSum {
 		s.Reporters + t.Reporters, s.Help + t.Help}
 }
 
-// sum counts one person, without a number for a whole division.
+// sum counts one person's answers. It leaves out a number for a whole division, which sumAnswers handles.
 func (x Answers) sum() (s AnswerSum) {
 	SetIf(&s.AtPost, 1, x.AtPost.Yes())
 	SetIf(&s.Away, 1, x.AtPost.Given() && !x.AtPost.Yes())
@@ -236,7 +239,8 @@ func answerRows(r kv.Source, n Notice) map[string]AnswerRow {
 	return people
 }
 
-// sumAnswers adds up from the villages. A number for a whole division counts if it exceeds the sum of the parts.
+// sumAnswers adds up the answers level by level, from the villages upwards. If somebody has given a number of moved
+// people for a whole division, that number counts where it exceeds the sum of the division's parts.
 func sumAnswers(people iter.Seq[AnswerRow]) (out AnswerSums) {
 	sums, whole := make(map[warning.Division]AnswerSum), make(map[warning.Division]int)
 	for p := range people {

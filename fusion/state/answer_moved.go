@@ -5,12 +5,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// MovedAnswers are the answers that give a number of moved people.
+// MovedAnswers are the answers that say how many people were moved to safety.
 type MovedAnswers []MovedAnswer
 
 // MovedAnswer is one recipient's number.
 type MovedAnswer struct {
-	Site fusion.Site // the site that lists the recipient
+	Site fusion.Site // the site that has the person as a recipient
 	AnswerRow
 }
 
@@ -30,8 +30,11 @@ func (v *View) MovedAnswers(n Notice) (MovedAnswers, error) {
 // Sum adds up as AnswerSums does. It also returns when the latest number was given.
 func (list MovedAnswers) Sum() (people int, latest Millis) {
 	rows := func(yield func(AnswerRow) bool) {
-		for i := 0; i < len(list) && yield(list[i].AnswerRow); i++ {
-			latest = max(latest, list[i].Answers.Moved.At)
+		for _, x := range list {
+			if !yield(x.AnswerRow) {
+				return
+			}
+			latest = max(latest, x.Answers.Moved.At)
 		}
 	}
 	people = sumAnswers(rows).Total.Moved

@@ -9,6 +9,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
+// A warning from an outside source is either distributed as a Notice, or set aside as an arrival: for example if it is
+// old, is for another area, or needs a dispatcher's decision. To release an arrival is to distribute it after all.
+
 // WarningArrival is a warning from outside that was set aside. It is no notice, so no person, outlet or site gets it.
 type WarningArrival struct {
 	ID       fusion.ID      `json:"id"`                 // its notice has the same, once it is released
@@ -39,8 +42,8 @@ type ArrivalState string
 
 // The states of an arrival.
 const (
-	ArrivalFolded ArrivalState = "folded" // it is elsewhere or old
-	ArrivalShown  ArrivalState = "shown"  // its source is only shown
+	ArrivalFolded ArrivalState = "folded" // the warning is for another area, or old
+	ArrivalShown  ArrivalState = "shown"  // its source's warnings are shown, but not distributed
 	ArrivalHeld   ArrivalState = "held"   // a dispatcher must decide
 	ArrivalClosed ArrivalState = "closed" // nothing remains to do
 )

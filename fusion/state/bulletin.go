@@ -80,9 +80,11 @@ func (v *View) DueBulletin() (*Bulletin, error) {
 			return nil
 		}
 		b := v.ownBulletin(r, self.Number)
-		sent, ever := kv.Get[SentBulletin](r, SentBulletinKey())
+		sent, everSent := kv.Get[SentBulletin](r, SentBulletinKey())
 		same := slices.Equal(b.Items, sent.Bulletin.Items) && b.More == sent.Bulletin.More
-		if same && (!ever || (sent.To == to && sent.Incarnation == self.Incarnation)) {
+		// A new parent, or a restore of this site, makes even an unchanged bulletin due again.
+		stillValid := sent.To == to && sent.Incarnation == self.Incarnation
+		if same && (!everSent || stillValid) {
 			return nil
 		}
 		return &b
@@ -100,12 +102,13 @@ func (v *View) ownBulletin(r kv.Source, self fusion.Site) Bulletin {
 	}
 	for _, k := range kv.Keys(r, table.Notice.Named(table.OpenNoticeTag), kv.NoLimit) {
 		n, _ := kv.Get[Notice](r, NoticeKey(k.LastID()))
+		// Our own warning has no site above, except a parent to which we have escalated it.
 		beganHere := n.Watched == 0 && (len(n.Above) == 0 || (n.Escalated && len(n.Above) == 1))
-		forNamed, _ := v.OnlyForNamed(n) // true in doubt
+		forNamed, _ := v.OnlyForNamed(n) // after an error, a NamedOnly notice is left out
 		if !n.Kind.Warns() || !beganHere || n.Exercise != "" || forNamed {
 			continue
 		}
-		// A feed also brings warnings that go to nobody here.
+		// A warning from an outside source counts only if it has recipients at this site.
 		if own, _ := kv.Get[SiteTally](r, SiteTallyKey(n.ID, self)); n.Source == "" || own.Listed > 0 {
 			items = append(items, n.bulletinItem())
 		}

@@ -32,18 +32,19 @@ type WarningRule struct {
 // String describes the rules for the audit.
 func (p CallPolicy) String() string {
 	if !p.Edited {
-		return "默认规则"
+		return "默认规则" // "default rules"
 	}
 	var lines []string
 	for _, r := range append(slices.Clone(p.Rules), WarningRule{CallRule: p.Lists}) {
 		words := []string{r.Name}
 		for _, colour := range r.Colours {
-			words = append(words, cmp.Or(colour.Name(), "未分级"))
+			words = append(words, cmp.Or(colour.Name(), "未分级")) // "no level"
 		}
-		if words = append(words, r.Duties...); r.Confirm {
-			words = append(words, "须确认")
+		words = append(words, r.Duties...)
+		if r.Confirm {
+			words = append(words, "须确认") // "must confirm"
 		}
-		lines = append(lines, fmt.Sprintf("%s %d/%d/%d/%d秒 %d轮",
+		lines = append(lines, fmt.Sprintf("%s %d/%d/%d/%d秒 %d轮", // seconds, rounds
 			strings.Join(words, " "), r.Unread, r.Read, r.Again, r.Overdue, r.Rounds))
 	}
 	return fusion.Shorten(strings.Join(lines, "；"), MaxText/4)

@@ -14,8 +14,8 @@ import (
 )
 
 // A warning is a series of messages: its first issue, updates, and a cancellation. Each of them is one Notice. A call
-// list is a Notice too: people are called without a warning. An outlet takes a whole warning for the public or another
-// system, as a broadcast does.
+// list is a Notice too: people are called without a warning. An outlet, such as a broadcast, publishes a warning to
+// the public or another system instead of to single recipients.
 
 // Notice is something that must reach people, with evidence for each: one message of a warning (预警), or a
 // call list (叫应). See fusion/notify/DESIGN.md.
@@ -67,12 +67,12 @@ type NoticeKind string
 
 // The kinds of notice.
 const (
-	WarningIssued    NoticeKind = "alert"     // 首发
-	WarningUpdated   NoticeKind = "update"    // 更新
-	WarningExtended  NoticeKind = "extension" // 延期: an update that changes only the end
-	WarningCancelled NoticeKind = "cancel"    // 解除, also by an all-clear
-	WarningExpired   NoticeKind = "expiry"    // 到期: each site tells its own recipients
-	CallList         NoticeKind = "call_list" // 叫应 without a warning
+	WarningIssued    NoticeKind = "alert"     // the first issue (首发)
+	WarningUpdated   NoticeKind = "update"    // a change (更新)
+	WarningExtended  NoticeKind = "extension" // an update that changes only the end (延期)
+	WarningCancelled NoticeKind = "cancel"    // lifted, also by an all-clear (解除)
+	WarningExpired   NoticeKind = "expiry"    // it has run out; each site tells its own recipients (到期)
+	CallList         NoticeKind = "call_list" // people are called without a warning (叫应)
 )
 
 // Warns reports whether a notice of this kind says that there is danger.
@@ -89,7 +89,7 @@ const (
 	NoticeCancelled NoticeEnd = "cancelled"
 	NoticeExpired   NoticeEnd = "expired"
 	NoticeStopped   NoticeEnd = "stopped" // by a dispatcher
-	NoticeDone      NoticeEnd = "done"    // a call list, a cancellation or an expiry has had its time
+	NoticeDone      NoticeEnd = "done"    // a call list, a cancellation or an expiry has been open long enough
 	NoticeTest      NoticeEnd = "test"    // a test message is stored, but goes to nobody
 )
 

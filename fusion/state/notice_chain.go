@@ -49,8 +49,8 @@ func (v *View) AnyEarlier(n Notice, matches func(Notice) bool) (found bool, _ er
 	return found, err
 }
 
-// OnlyForNamed reports whether a notice goes only to named people. A change also goes wherever an earlier message
-// went, whatever its own audience says.
+// OnlyForNamed reports whether a notice goes only to named people. An update or a cancellation also goes wherever an
+// earlier message went, whatever its own audience says.
 func (v *View) OnlyForNamed(n Notice) (bool, error) {
 	if !n.Audience.NamedOnly {
 		return false, nil
@@ -132,5 +132,5 @@ func mayShareHazard(ended, warned []warning.Hazard) bool {
 		slices.ContainsFunc(warned, func(h warning.Hazard) bool { return h == "" || slices.Contains(ended, h) })
 }
 
-// Warned reports whether a recipient is meant by a warning, and doesn't only get it because of an earlier one.
+// Warned reports whether a notice is meant for a recipient, who doesn't merely get it for having got an earlier one.
 func (r Recipient) Warned() bool { return r.Why != "" && r.Why != GotEarlier }

@@ -50,7 +50,7 @@ func (n Notice) Concerned(peers []Peer) (sites []fusion.Site) {
 	return sites
 }
 
-// CutSiteCountsFor is how long a site that was cut out still counts as a recipient: its people are still there.
+// CutSiteCountsFor is how long a revoked (cut out) site still counts as a recipient, since its people are still there.
 const CutSiteCountsFor = Millis(30 * 24 * 3600e3)
 
 // Evidence goes up the tree of sites in two forms: tallies, which count each site's recipients, and the
@@ -100,8 +100,8 @@ type NoticeReturn struct {
 	Cancelled  bool      `cbor:"2,keyasint,omitempty"` // that message is a cancellation
 }
 
-// ListWasLost reports whether a warning may have gone to people here, although it has no list: it is older than
-// the site's restore, and had ended when it came again.
+// ListWasLost reports whether a warning may have gone to people here, although it has no list of recipients. That
+// happens if the site was restored from a backup, and the warning had ended before it reached the site again.
 func (v *View) ListWasLost(n Notice) (bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) bool { return ListWasLost(r, n) })
 }

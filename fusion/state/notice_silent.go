@@ -25,10 +25,10 @@ type SentSite struct {
 }
 
 // SilentSites lists the sites at any depth that are to get a notice, and haven't said that they have it. It adds
-// those that were cut out meanwhile.
+// those that were revoked meanwhile.
 func (v *View) SilentSites(n Notice) ([]SentSite, error) {
 	return kv.Ask(v.r, func(r kv.Source) []SentSite {
-		return append(withSitesBehind(r, n, SilentSites(r, n)), cutWhileWarning(r, n)...)
+		return append(withSitesBehind(r, n, SilentSites(r, n)), revokedWhileWarning(r, n)...)
 	})
 }
 
@@ -47,29 +47,32 @@ func SilentSites(r kv.Source, n Notice) []SentSite {
 	list = slices.CompactFunc(list, func(a, b SentSite) bool { return a.Site == b.Site })
 	self, _ := kv.Get[Site](r, table.Site.Key())
 	t := TreeOf(r)
-	// Above also lists a parent to which we have escalated our own warning, and that one warns nobody.
+	// n.Above[0] may be a parent to which we have only escalated our own warning. It has sent us the notice only if the
+	// issuer's name ends in its number.
 	fromAbove := len(n.Above) > 0 && strings.HasSuffix(n.By, ForeignName("", n.Above[0]))
 	return slices.DeleteFunc(list, func(s SentSite) bool {
-		// A site that has moved answers its new parent, if that lies below the site that warned us.
+		// A site that has moved to another parent reports there, if that parent is below the site that warned us.
 		moved := fromAbove && t.Members.Has(s.Site) && !t.Within(s.Site, self.Number) && t.Within(s.Site, n.Above[0])
 		return moved || kv.Has(r, SiteTallyKey(n.ID, s.Site))
 	})
 }
 
-// cutWhileWarning lists the sites that were cut out before all their people had confirmed. Nobody calls the rest.
-func cutWhileWarning(r kv.Source, n Notice) (list []SentSite) {
-	seen := TreeOf(r).Listed
+// revokedWhileWarning lists the sites that were revoked while a notice is open, and before all their people had
+// confirmed. The issuer must know, since nobody calls the remaining people.
+func revokedWhileWarning(r kv.Source, n Notice) (list []SentSite) {
+	skip := TreeOf(r).Listed // the sites that are in the tree, and then also those in the result
 	for _, x := range RevocationsAt(r, RevocationsKey()) {
 		t, _ := kv.Get[SiteTally](r, SiteTallyKey(n.ID, x.Site))
-		if n.Open() && !seen.Has(x.Site) && t.Confirmed < t.Listed {
-			seen.Add(x.Site)
+		if n.Open() && !skip.Has(x.Site) && t.Confirmed < t.Listed {
+			skip.Add(x.Site)
 			list = append(list, SentSite{Site: x.Site, Name: t.Name})
 		}
 	}
 	return list
 }
 
-// withSitesBehind adds the sites below the silent ones that the notice is meant for, since nobody reports those.
+// withSitesBehind adds the sites that the notice is meant for, and that lie below a silent site. They must be worked
+// out here, since the silent site doesn't report them.
 func withSitesBehind(r kv.Source, n Notice, list []SentSite) []SentSite {
 	if len(list) == 0 || n.Warning == nil {
 		return list
@@ -85,19 +88,20 @@ func withSitesBehind(r kv.Source, n Notice, list []SentSite) []SentSite {
 			return inArea || kv.Has(r, SiteTallyKey(x.ID, e.Site))
 		})
 	}
-	var named tree.Set
+	var inList tree.Set
 	for _, s := range list {
-		named.Add(s.Site)
+		inList.Add(s.Site)
 	}
 	t := TreeOf(r)
 	for i := 0; i < len(list); i++ {
 		above := list[i]
 		for _, e := range RollOf(r, above.Site).Children {
+			// A site's roll, its list of children, may be outdated. If neither site is in the tree, we trust the roll.
 			gone := t.Parents.Get(e.Site) != above.Site && (t.Listed.Has(e.Site) || t.Listed.Has(above.Site))
-			if gone || named.Has(e.Site) || !isFor(e) || kv.Has(r, SiteTallyKey(n.ID, e.Site)) {
+			if gone || inList.Has(e.Site) || !isFor(e) || kv.Has(r, SiteTallyKey(n.ID, e.Site)) {
 				continue
 			}
-			named.Add(e.Site)
+			inList.Add(e.Site)
 			list = append(list, SentSite{Site: e.Site, Name: e.Name, Behind: cmp.Or(above.Behind, above.Site)})
 		}
 	}
@@ -132,22 +136,24 @@ func (v *View) EndedSites(n Notice) ([]SiteTally, error) {
 	}), err
 }
 
-// UnlistedSites lists the sites below that count unreached people, and whose names haven't all arrived. A thin link
-// brings only the rows of those who need help.
+// UnlistedSites lists the sites below whose tallies count unreached people, but whose recipients haven't all arrived
+// here by name. A thin link brings only the recipients who need help.
 func (v *View) UnlistedSites(id fusion.ID) ([]SiteTally, error) {
 	return kv.Ask(v.r, func(r kv.Source) []SiteTally {
 		self, _ := kv.Get[Site](r, table.Site.Key())
 		return slices.DeleteFunc(kv.List[SiteTally](r, ListKey(id, SiteTallyTag)), func(s SiteTally) bool {
-			return s.Site == self.Number || s.Delivered >= s.Listed || namesEverybody(r, id, s)
+			return s.Site == self.Number || s.Delivered >= s.Listed || hasAllRecipients(r, id, s)
 		})
 	})
 }
 
-func namesEverybody(r kv.Source, id fusion.ID, s SiteTally) bool {
+// hasAllRecipients reports whether a site has sent us as many recipients as its tally counts.
+func hasAllRecipients(r kv.Source, id fusion.ID, s SiteTally) bool {
 	if p, _ := kv.Get[SiteProgress](r, SiteProgressKey(id, s.Site)); p.Named > 0 {
 		return p.Named >= s.Listed
 	}
-	return len(kv.Keys(r, ListKey(id, RecipientTag).Site(s.Site), 1)) > 0 // rows before cluster version 12 weren't counted
+	// Before cluster version 12 the recipients weren't counted, so a single one stands for all.
+	return len(kv.Keys(r, ListKey(id, RecipientTag).Site(s.Site), 1)) > 0
 }
 
 const (
@@ -167,9 +173,9 @@ type StalledSite struct {
 
 // SiteProgress holds the facts about a site below that its tally lacks.
 type SiteProgress struct {
-	Moved     Millis `cbor:"1,keyasint,omitempty"` // by our clock, when it last listed or sent more
+	Moved     Millis `cbor:"1,keyasint,omitempty"` // when its tally last grew in Listed or Sent, by our clock
 	Obstacles Tally  `cbor:"2,keyasint"`           // of the recipients that it has sent us
-	Named     int    `cbor:"3,keyasint,omitempty"` // how many those are
+	Named     int    `cbor:"3,keyasint,omitempty"` // the number of recipients that it has sent us
 }
 
 // Waiting counts the people to whom nothing was sent, and for whom no obstacle is known. Bounced people count
@@ -205,7 +211,7 @@ func (v *View) StalledSites(n Notice, now Millis) ([]StalledSite, error) {
 
 // forgottenSends counts the people whom a restored site had reached, by our evidence, but whom its tally now lacks.
 func forgottenSends(r kv.Source, notice fusion.ID, s SiteTally) int {
-	if !ledger.Newer(RollOf(r, s.Site).Incarnation, FirstIncarnation) {
+	if !ledger.Newer(RollOf(r, s.Site).Incarnation, FirstIncarnation) { // the site was never restored
 		return 0
 	}
 	sent := 0

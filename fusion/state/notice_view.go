@@ -96,7 +96,10 @@ func (v *View) Recipient(id fusion.ID, s fusion.Site, unit fusion.Number) (x Rec
 func (v *View) EachRecipient(id fusion.ID, s fusion.Site, unit fusion.Number, visit func(Recipient) bool) error {
 	return v.try(func(r kv.Source) {
 		kv.Each(r, ListKey(id, RecipientTag), RecipientKey(id, s, unit), kv.Ascending, func(_ kv.Key, x Recipient) bool {
-			return x.Why == MergedAway || visit(x)
+			if x.Why == MergedAway { // the person is on the list under another number
+				return true
+			}
+			return visit(x)
 		})
 	})
 }
