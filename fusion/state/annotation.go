@@ -177,11 +177,11 @@ type StoredAnnotation struct {
 	Up       bool              `cbor:"2,keyasint,omitempty"` // it goes to the site above
 	Down     bool              `cbor:"3,keyasint,omitempty"` // it goes to the sites below
 	Sharers  []fusion.Site     `cbor:"4,keyasint,omitempty"` // the sites that it was sent to, or came from
-	Full     []fusion.Site     `cbor:"5,keyasint,omitempty"` // those of them that had no room for it
+	Full     []fusion.Site     `cbor:"5,keyasint,omitempty"` // those of them that refused it, since their map is full
 	Adopted  Millis            `cbor:"6,keyasint"`           // when this site got Latest
 	MadeHere bool              `cbor:"7,keyasint,omitempty"` // Latest or an earlier version names this site
 	WasZone  bool              `cbor:"8,keyasint,omitempty"` // an earlier version was a danger zone
-	Sketched []fusion.Site     `cbor:"9,keyasint,omitempty"` // the sites that were sent a sketch of Latest
+	Sketched []fusion.Site     `cbor:"9,keyasint,omitempty"` // the sites that were sent a rough outline of Latest
 }
 
 func (s StoredAnnotation) ID() fusion.ID { return s.Latest.Annotation.ID }
@@ -199,7 +199,8 @@ func (v AnnotationVersion) Compare(other AnnotationVersion) int {
 	return cmp.Or(cmp.Compare(v.Order, other.Order), bytes.Compare(v.Command[:], other.Command[:]))
 }
 
-// IsFor reports whether we send an annotation to a peer.
+// IsFor reports whether we send an annotation to a peer. Ours go to all peers, and those of other sites only onwards,
+// up or down the tree. Its Sharers get every change. Field terminals get none.
 func (s StoredAnnotation) IsFor(p Peer, self, parent fusion.Site) bool {
 	a := s.Latest.Annotation
 	inReach := a.Site == self || (s.Up && p.Site == parent) || (s.Down && p.Parent == self)
@@ -282,7 +283,7 @@ func (s StoredAnnotation) whyMissingAt(r kv.Source, site fusion.Site) string {
 	case slices.Contains(s.Full, site):
 		return "full"
 	case slices.Contains(s.Sketched, site) && !ledger.Waits(r, site, ZoneSketchRef(s.ID())) &&
-		OwesAnnotation(r, site, s.ID()):
+		OwesAnnotation(r, site, s.ID()): // the outline has arrived there, and the whole zone hasn't
 		return "sketch"
 	case !slices.Contains(s.Sharers, site) || OwesAnnotation(r, site, s.ID()):
 		return "waiting"

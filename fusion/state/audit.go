@@ -65,7 +65,7 @@ func (v *View) FindAudit(f AuditFilter) (found []Audit, next uint64, err error) 
 				next = a.Seq
 				return false
 			}
-			return a.At >= f.Since-auditSkew
+			return a.At >= f.Since-auditSkew // an old entry may only be a late one, with newer entries before it
 		})
 		return found
 	})

@@ -9,6 +9,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// This file has the record's list of map files; package fusion/basemap serves their tiles. A kept area is a part of a
+// tile server's map that was downloaded, so that it can be shown without that server.
+
 // MapFile is a file of tiles that every node keeps: a base map (底图), or a kept area of a tile server.
 type MapFile struct {
 	ID      fusion.ID  `json:"id"`

@@ -39,8 +39,8 @@ type HeardOp struct {
 	State CarriageState `cbor:"2,keyasint"`
 }
 
-// These are further states for the carriage of a burst. Until one of them is reported, the other site doesn't
-// have the recording; Arrived only means that it knows of the burst.
+// These are further states of a burst's Carriage (its progress towards one site). Until one of them is reported, the
+// other site doesn't have the recording; Arrived only means that it knows of the burst.
 const (
 	HeardLive CarriageState = "live" // the other site has its own complete recording
 	HeardLate CarriageState = "late" // it got our recording later

@@ -20,7 +20,8 @@ func (c *Cached[T]) Get(v *View, read func(*View) (T, error), types ...string) (
 	if err != nil {
 		return value, err
 	}
-	if c.first > 0 && c.first <= now && (now <= c.last || v.lacksEvents(c.last, now, types)) {
+	usable := c.first > 0 && c.first <= now // there is a value, and it isn't from a later state than the view's
+	if usable && (now <= c.last || v.lacksEvents(c.last, now, types)) {
 		c.last = max(c.last, now)
 		return c.value, nil
 	}

@@ -11,6 +11,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// A carriage is the delivery status of a message or a burst at one other site, as its sender sees it. It follows the
+// ledger's fate of the op. Receipts, in contrast, are about single recipients.
+
 // Carriage is how far a message or a burst has come on its way to one site.
 type Carriage struct {
 	Message fusion.ID     `json:"message"` // the ID of the message or the burst
@@ -70,8 +73,8 @@ func (v *View) Carriages(message fusion.ID) ([]Carriage, error) {
 // it.
 type WideCarriage struct {
 	Sites [ledger.Evicted + 1]tree.Set `cbor:"1,keyasint"` // by ledger.Fate
-	At    [ledger.Evicted + 1]Millis   `cbor:"2,keyasint"` // when the last of them met that fate
-	// Of a burst: the sites that have heard it, and those that have fetched its recording.
+	At    [ledger.Evicted + 1]Millis   `cbor:"2,keyasint"` // for each fate, when a site last met it
+	// For a burst: the sites that have heard it live, and those that have fetched its recording.
 	Live tree.Set `cbor:"3,keyasint,omitempty"`
 	Late tree.Set `cbor:"4,keyasint,omitempty"`
 }

@@ -103,7 +103,7 @@ func KindOf(r kv.Source, n fusion.Number) string {
 			return k.kind
 		}
 	}
-	if kv.Any(r, table.Membership.Of(n)) { // a far member who is known only by number
+	if kv.Any(r, table.Membership.Of(n)) { // a group's member from another site, known here only by number
 		return "unit"
 	}
 	return ""

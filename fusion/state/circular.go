@@ -24,29 +24,29 @@ type HeldCircular struct {
 	Path       []fusion.Site `cbor:"5,keyasint,omitempty"` // the sites that it has passed
 	Branches   []op.Branch   `cbor:"6,keyasint,omitempty"` // Via is 0 for sites without a route
 	Parcels    int           `cbor:"7,keyasint,omitempty"` // how many were sent
-	Came       Millis        `cbor:"8,keyasint"`           // when it was written, or last came
+	Came       Millis        `cbor:"8,keyasint"`           // when it was written, or last arrived here
 	Due        Millis        `cbor:"9,keyasint"`           // when it is looked at again
-	// AckTo is the site that we tell who has it: see ackTarget. It is 0 for our own, and for acks.
+	// AckTo is the site to which we report the sites that have it: see ackTarget. It is 0 for our own, and for acks.
 	AckTo   fusion.Site  `cbor:"10,keyasint,omitempty"`
-	Reached tree.Set     `cbor:"11,keyasint"` // not told yet
+	Reached tree.Set     `cbor:"11,keyasint"` // sites that have it, not yet reported to AckTo
 	Own     *OwnCircular `cbor:"12,keyasint,omitempty"`
-	Heard   *HeardOp     `cbor:"13,keyasint,omitempty"` // it only gathers answers: see AddHeard
+	Heard   *HeardOp     `cbor:"13,keyasint,omitempty"` // set if the entry only gathers who heard a burst: see AddHeard
 	Vouched tree.Set     `cbor:"14,keyasint,omitempty"` // the neighbours that were sent a vouched copy
 	ThinAt  Millis       `cbor:"15,keyasint,omitempty"` // when a parcel was last sent to a neighbour behind a thin link
-	Copied  tree.Set     `cbor:"16,keyasint,omitempty"` // the neighbours for which copyForSticks has written it
+	Copied  tree.Set     `cbor:"16,keyasint,omitempty"` // the neighbours whose USB sticks got a copy: see copyForSticks
 }
 
 // OwnCircular is what the author keeps beside a circular. The first three fields are those of ledger.Letter.
 type OwnCircular struct {
 	About   string    `cbor:"1,keyasint,omitempty"`
 	Message fusion.ID `cbor:"2,keyasint"`
-	Stays   bool      `cbor:"3,keyasint,omitempty"`
-	Tries   int       `cbor:"4,keyasint,omitempty"`
-	Noted   Millis    `cbor:"5,keyasint"` // the time in the key of its sentCircular
+	Stays   bool      `cbor:"3,keyasint,omitempty"` // it isn't given up for its age
+	Tries   int       `cbor:"4,keyasint,omitempty"` // repetitions so far; each doubles the pause
+	Noted   Millis    `cbor:"5,keyasint"`           // the time in the key of its sentCircular
 	// Mandate is set if the circular passes on a vouched message of a site below.
 	Mandate  *Mandate `cbor:"6,keyasint,omitempty"`
 	FastOnly bool     `cbor:"7,keyasint,omitempty"` // as in ledger.Letter, for its first link
-	// Alone has the sites of which only a node without a quorum has it. That node may die, so they stay pending.
+	// Alone has the sites where only a node without a quorum has the circular. That node may die, so they stay pending.
 	Alone tree.Set `cbor:"8,keyasint,omitempty"`
 }
 
@@ -135,7 +135,7 @@ func OpenParcel(r kv.Source, p op.Parcel, self fusion.Site) (*op.Circular, error
 	}
 	author := EntryOf(r, TreeOf(r), x.Op.Origin)
 	switch {
-	case author.Site == 0 && PeerOf(r, x.Op.Origin).Cut == 0:
+	case author.Site == 0 && PeerOf(r, x.Op.Origin).Cut == 0: // unknown but not revoked: it may yet join
 		return nil, ErrWaits{MemberRef + SiteName(x.Op.Origin)}
 	case author.Site == 0 || !p.SignedBy(author.Key[:]):
 		return nil, op.ErrForged

@@ -22,7 +22,8 @@ type Condition struct {
 	Calls    *OpenCalls      `cbor:"5,keyasint,omitempty"` // nil: there are none, or the site runs release 0.4
 }
 
-// OpenCalls counts the real calls for help of a site's own people that nobody has ended. Most never climb.
+// OpenCalls counts the real calls for help of a site's own people that nobody has ended. Most are never escalated, so
+// the sites above wouldn't learn of them otherwise.
 type OpenCalls struct {
 	Count   int    `cbor:"1,keyasint"`
 	Untaken int    `cbor:"2,keyasint,omitempty"`
@@ -62,7 +63,7 @@ type SiteCondition struct {
 	Site      fusion.Site `cbor:"1,keyasint"`
 	At        Millis      `cbor:"2,keyasint"` // when it last changed, by that site's clock
 	Condition Condition   `cbor:"3,keyasint"`
-	Path      tree.Set    `cbor:"4,keyasint"` // the sites that it has left on its way here
+	Path      tree.Set    `cbor:"4,keyasint"` // the sites that have sent it on its way here
 }
 
 // ConditionReport sends the changed conditions upwards.
@@ -111,7 +112,7 @@ type OwedConditions struct {
 }
 
 // conditionsTarget returns the nearest site above that is our neighbour and is reached by fast links, or 0.
-// Routes lead only to members, so it is never an older release.
+// Routes lead only to members of the tree, so that site's release is new enough to read conditions.
 func conditionsTarget(r kv.Source, self fusion.Site) fusion.Site {
 	fast := RoutesOf(r).Fast
 	for _, s := range TreeOf(r).Above(self) {
@@ -135,7 +136,7 @@ func DueConditions(r kv.Source) (owed OwedConditions, due bool) {
 		return owed, false
 	}
 	owed, _ = kv.Get[OwedConditions](r, OwedConditionsKey())
-	if owed.To != to || owed.Incarnation != self.Incarnation {
+	if owed.To != to || owed.Incarnation != self.Incarnation { // a new receiver, or we were restored: send all
 		owed = OwedConditions{To: to, Incarnation: self.Incarnation, Sites: OwnSubtree(r)}
 	}
 	return owed, !owed.Sites.Empty()

@@ -69,7 +69,8 @@ func (v *View) Contact(unit fusion.Number) (Contact, error) {
 	return v.withCurrentNumbers(x), err
 }
 
-// CheckReachable refuses people who are only in the address book: they have no log-in and no terminal.
+// CheckReachable refuses people who are only in the address book (InBook). Their number is just a key: they have no
+// log-in and no terminal.
 func CheckReachable(n fusion.Number) error {
 	if n.InBook() {
 		return refuse.Conflict("number_missing", "this person is in the address book only: give them a number first")

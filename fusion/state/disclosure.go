@@ -9,6 +9,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// A partner is an outside organisation: a site of another tree, or an account. It sees only what a disclosure allows.
+// One user asks for a disclosure, and normally a second one approves it.
+
 // Disclosure (共享授权) lets a partner see something for a time, once it is approved. It never changes, but ends.
 type Disclosure struct {
 	ID fusion.ID `json:"id"`
@@ -56,7 +59,7 @@ const (
 
 // Limits of disclosures.
 const (
-	MaxDisclosures     = 100 // that wait or are in force; as many ended ones are kept
+	MaxDisclosures     = 100 // waiting or in force; the same number of ended ones is kept
 	MaxDisclosedGroups = 16
 	MaxDisclosureTime  = Millis(30 * 24 * 3600e3)
 )
@@ -125,5 +128,5 @@ func (v *View) IsOnlyDispatcher(user string) (bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) bool { return !HasOtherDispatcher(r, user) })
 }
 
-// PartnerLabel stands before a partner's name in the duty log, where it could be taken for a site's.
+// PartnerLabel ("partner") precedes a partner's name in the duty log, so that nobody takes it for a site's name.
 const PartnerLabel = "协同单位 "

@@ -9,11 +9,12 @@ import (
 )
 
 // A USB stick may bring letters for other sites than the one that reads it. They come in envelopes, which only their
-// destination can decrypt. A site passes those of others on, and keeps its own until the relay has opened them.
+// destination can decrypt. A site forwards envelopes for other sites, and stores those for itself until its relay has
+// opened them.
 
 // Envelope is a letter's bundle, encrypted for one site: see package envelope.
 type Envelope struct {
-	Key    []byte   `cbor:"1,keyasint"` // wrapped for that site
+	Key    []byte   `cbor:"1,keyasint"` // the key to Sealed, encrypted for that site
 	Sealed []byte   `cbor:"2,keyasint"`
 	Class  op.Class `cbor:"3,keyasint"` // of the letter, for thin links
 }
@@ -66,7 +67,8 @@ func (v *View) PassesOn(letter fusion.ID, to fusion.Site) (bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) bool { return Owes(r, to, EnvelopeRef(letter)) })
 }
 
-// WithoutEnvelopes returns the members that can neither open an envelope nor pass one on.
+// WithoutEnvelopes returns the tree's members that can neither open an envelope nor pass one on: their release is too
+// old, or they have published no key for encryption (Box).
 func (v *View) WithoutEnvelopes() (tree.Set, error) {
 	return kv.Ask(v.r, func(r kv.Source) (old tree.Set) {
 		t := TreeOf(r)

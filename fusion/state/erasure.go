@@ -17,8 +17,8 @@ type EventErasure struct {
 // ErasedName replaces an erased person's name.
 const ErasedName = "匿名" // "anonymous"
 
-// Describes reports whether an event still has personal data of the unit n. k is the event's key. The event of a phone
-// counts only after that phone was deleted.
+// Describes reports whether an event still has personal data of the unit n. k is the event's key. An event about an
+// enrolled smartphone counts only after that phone was deleted.
 func (s StoredEvent) Describes(r kv.Source, k kv.Key, n fusion.Number) bool {
 	switch s.Type {
 	case "unit", "contact", "fix", "person_status", "extension":

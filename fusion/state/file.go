@@ -47,8 +47,8 @@ const maxListedObjects = 16 // objects that Content.Of lists; more may name the 
 // contentPrefix begins the name of every file.
 const contentPrefix = "sha256:"
 
-// FileIsHere reports whether a file is on this site's disks. Only then does the record have an entry for it,
-// or a reference.
+// FileIsHere reports whether a file is on this site's disks. The record has an entry for a file, or a reference to it,
+// only if it is.
 func FileIsHere(r kv.Source, hash string) bool {
 	return kv.Has(r, table.File.Named(hash)) || kv.Any(r, table.FileRef.Named(hash))
 }
@@ -58,8 +58,8 @@ func AwaitedBy(r kv.Source, hash string) []fusion.ID {
 	return IDsUnder(r, table.AwaitOf.Named(hash), maxListedObjects)
 }
 
-// EachContent visits the files of other sites that haven't arrived, by name, until f returns false. Their Of
-// is empty, since there may be very many.
+// EachContent visits the files of other sites that haven't arrived, by hash, until f returns false. It leaves
+// Content.Of empty, since there may be very many files.
 func (v *View) EachContent(f func(Content) bool) error {
 	return v.try(func(r kv.Source) {
 		kv.Each(r, AwaitKey(contentPrefix), nil, kv.Ascending, func(_ kv.Key, x Content) bool { return f(x) })
@@ -94,7 +94,7 @@ func (v *View) Content(hash string) (x Content, there bool, err error) {
 // FileWorth says how valuable a file is, according to the objects that refer to it.
 type FileWorth struct {
 	Urgent bool   // one of them has flash precedence or above
-	Keep   bool   // one of them is flagged
+	Keep   bool   // one of them is flagged, so that retention keeps it
 	At     Millis // time of the newest one
 }
 
@@ -121,4 +121,4 @@ type StoredFile struct {
 	Came Millis `json:"came,omitempty"` // from another site
 }
 
-func AwaitKey(hash string) kv.Key { return table.Await.Named(hash) }
+func AwaitKey(hash string) kv.Key { return table.Await.Named(hash) } // Content

@@ -81,7 +81,7 @@ type FeedEntry struct {
 // FixFeed lists the feed's entries after a serial.
 func (v *View) FixFeed(after uint64, limit int) ([]FeedEntry, error) {
 	return kv.Ask(v.r, func(r kv.Source) (list []FeedEntry) {
-		kv.Each(r, table.FixFeed.Key(), table.FixFeed.Seq(after+1), false, func(_ kv.Key, e FeedEntry) bool {
+		kv.Each(r, table.FixFeed.Key(), table.FixFeed.Seq(after+1), kv.Ascending, func(_ kv.Key, e FeedEntry) bool {
 			list = append(list, e)
 			return len(list) < limit
 		})
@@ -148,15 +148,15 @@ func (v *View) FixRoutes(now Millis) (FixRoutes, error) {
 	})
 }
 
-// MemberKey returns the key of another member of the tree. It is nil if the site is no member, is cut out, or is
-// enrolled here with another key.
+// MemberKey returns the public key of another member of the tree. It is nil if the site is no member, was revoked, or
+// is enrolled here with another key.
 func (v *View) MemberKey(t *tree.Tree, s fusion.Site) ([]byte, error) {
 	return kv.Ask(v.r, func(r kv.Source) []byte {
 		if !t.Members.Has(s) {
 			return nil
 		}
 		e := EntryOf(r, t, s)
-		if p, near := kv.Get[Peer](r, table.Peer.OfSite(s)); near && (!p.Enrolled() || p.Identity() != e.Identity) {
+		if p, isPeer := kv.Get[Peer](r, table.Peer.OfSite(s)); isPeer && (!p.Enrolled() || p.Identity() != e.Identity) {
 			return nil
 		}
 		return e.Key[:]

@@ -38,7 +38,7 @@ type EditState string
 
 // The states of an edit.
 const (
-	EditPending   EditState = "pending"   // 待所属站点确认
+	EditPending   EditState = "pending"   // it waits for the home site (待所属站点确认)
 	EditAccepted  EditState = "accepted"  // the home site has adopted it
 	EditRefused   EditState = "refused"   // the home site's definition applies again
 	EditWithdrawn EditState = "withdrawn" // the site that made the edit has withdrawn it
@@ -111,7 +111,8 @@ func SharersOf(r kv.Source, group fusion.Number) []fusion.Site {
 	return slices.AppendSeq(out, WideSharersOf(r, group).All())
 }
 
-// SharedBy reports whether a site has a group: as a sharer, or as the home of our copy.
+// SharedBy reports whether the site s has a group too: it shares the group, or it is the group's home site and we hold
+// a copy of its definition.
 func SharedBy(r kv.Source, group fusion.Number, s fusion.Site) bool {
 	if group.Site() == s {
 		return kv.Has(r, table.Copy.Of(group))
@@ -119,7 +120,8 @@ func SharedBy(r kv.Source, group fusion.Number, s fusion.Site) bool {
 	return kv.Has(r, table.Share.Of(group).Site(s)) || WideSharersOf(r, group).Has(s)
 }
 
-// IsWide reports whether a group has more other sites than a release before the tree allows.
+// IsWide reports whether a group has more other sites than one op may address. Releases without the tree of sites allow
+// no such group.
 func IsWide(sites []fusion.Site) bool { return len(sites) >= op.MaxAudience }
 
 // WideSharersOf returns the sharers that are stored as one set, because there are too many for a record each.
@@ -178,12 +180,12 @@ func (v *View) FormerMembershipsOf(unit fusion.Number) ([]FormerMember, error) {
 
 // MemberSweep is the work left on a group's members, when there are too many for one command.
 type MemberSweep struct {
-	Next     fusion.Number `cbor:"1,keyasint,omitempty"`
+	Next     fusion.Number `cbor:"1,keyasint,omitempty"` // the member at which the work goes on
 	Ending   bool          `cbor:"2,keyasint,omitempty"` // the group is deleted after its last member
-	Purge    bool          `cbor:"3,keyasint,omitempty"` // a full list has come from the group's home
+	Purge    bool          `cbor:"3,keyasint,omitempty"` // delete what the home site's full list has replaced
 	Left     tree.Set      `cbor:"4,keyasint,omitempty"` // sites whose people leave
 	SendTo   tree.Set      `cbor:"5,keyasint,omitempty"` // sites that get the full list
-	Revision uint64        `cbor:"6,keyasint,omitempty"` // at which that list begins
+	Revision uint64        `cbor:"6,keyasint,omitempty"` // the revision at which the list for SendTo begins
 }
 
 // IsEnding reports whether a deleted group still has members to remove.
@@ -192,12 +194,13 @@ func IsEnding(r kv.Source, group fusion.Number) bool {
 	return x.Ending
 }
 
-// GroupEnding is IsEnding. Empty RelayTaking commands and retention continue the removal.
+// GroupEnding is IsEnding for a view. Retention and empty RelayTaking commands remove the remaining members.
 func (v *View) GroupEnding(group fusion.Number) (bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) bool { return IsEnding(r, group) })
 }
 
-// cutVehicleCountsFor is CutSiteCountsFor for a site without a division, which no people depend on for long.
+// cutVehicleCountsFor replaces CutSiteCountsFor for a site without a division, such as a command vehicle. It is
+// shorter, since no residents depend on such a site.
 const cutVehicleCountsFor = Millis(24 * 3600e3)
 
 // StillCounts reports whether a site that was cut out of the tree (revoked) still counts as a recipient. It does for a
@@ -210,7 +213,7 @@ func StillCounts(r kv.Source, t *tree.Tree, x tree.Revocation, now Millis) bool 
 	return now-Millis(x.At) < CutSiteCountsFor && !slices.ContainsFunc(RollOf(r, x.Parent).Children, tookItsPlace)
 }
 
-// CutOutSites has the sites that were cut out of the tree, and whether each still counts as a recipient.
+// CutOutSites returns the revoked sites that aren't back in the tree, and whether each still counts as a recipient.
 func (v *View) CutOutSites(now Millis) (map[fusion.Site]bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) map[fusion.Site]bool {
 		t, sites := TreeOf(r), make(map[fusion.Site]bool)
@@ -223,7 +226,7 @@ func (v *View) CutOutSites(now Millis) (map[fusion.Site]bool, error) {
 	})
 }
 
-// EmptiedSites lists the sites whose people were lately removed from a group, because the site was cut out.
+// EmptiedSites lists the sites whose people were lately removed from a group, because the site was revoked.
 func (v *View) EmptiedSites(group fusion.Number, now Millis) ([]fusion.Site, error) {
 	return kv.Ask(v.r, func(r kv.Source) (sites []fusion.Site) {
 		kv.Each(r, EmptiedSitesKey(group), nil, kv.Ascending, func(k kv.Key, at Millis) bool {
@@ -276,7 +279,7 @@ const (
 // TemporaryNumbers returns a test for the local numbers that a node may give to a new temporary group now.
 func (v *View) TemporaryNumbers(node string) (may func(local uint16) bool, _ error) {
 	n, err := v.counters()
-	if err != nil || n.Provisional.Incarnation == 0 {
+	if err != nil || n.Provisional.Incarnation == 0 { // 0: the record isn't provisional, so the node has a quorum
 		return func(local uint16) bool { return local < FirstStandIn }, err
 	}
 	nodes, err := v.Nodes()
@@ -284,7 +287,7 @@ func (v *View) TemporaryNumbers(node string) (may func(local uint16) bool, _ err
 	return func(local uint16) bool { return local >= FirstStandIn && int(local)%max(len(nodes), 1) == own }, err
 }
 
-// IsForDesks reports whether a dispatcher here has made a group to reach the desks of a subtree.
+// IsForDesks reports whether a dispatcher here has made a group to reach the dispatchers of all sites in a subtree.
 func (v *View) IsForDesks(group fusion.Number) (bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) bool {
 		g, _ := kv.Get[Group](r, table.Group.Of(group))

@@ -34,8 +34,8 @@ type IncidentState string
 
 // The states of an incident.
 const (
-	IncidentOpen   IncidentState = "open"   // 处置中
-	IncidentClosed IncidentState = "closed" // 已办结
+	IncidentOpen   IncidentState = "open"   // being handled (处置中)
+	IncidentClosed IncidentState = "closed" // finished (已办结)
 )
 
 // LowestLevel is the level of an ordinary incident (一般).

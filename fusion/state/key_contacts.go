@@ -8,7 +8,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// MaxKeyContacts limits the key people of a site, and its callers.
+// Each site gives its parent a few telephone numbers: of its duty room, its key people, and the senders of its open
+// alerts (callers). The parent can then ring them when the link between the sites is down.
+
+// MaxKeyContacts limits KeyContacts.People, and separately KeyContacts.Callers.
 const MaxKeyContacts = 100
 
 // KeyContacts are the telephone numbers that a site gives its parent. Each list replaces the last one.
@@ -72,7 +75,8 @@ func (v *View) SiteContacts() ([]SiteContacts, error) {
 	return kv.Ask(v.r, func(r kv.Source) (list []SiteContacts) {
 		self, _ := kv.Get[Site](r, table.Site.Key())
 		for _, x := range kv.List[SiteContacts](r, SiteContactsKey()) {
-			if p := PeerOf(r, x.Site); !p.Enrolled() || slices.Index(SitesAbove(r, x.Site), self.Number) != 0 {
+			isChild := PeerOf(r, x.Site).Enrolled() && slices.Index(SitesAbove(r, x.Site), self.Number) == 0
+			if !isChild {
 				continue
 			}
 			isForeign := func(p KeyContact) bool {

@@ -30,13 +30,14 @@ func (v *View) Age(t, now Millis) Millis { return v.moment(now).Since(t) }
 // TimeLeft returns how long it is to a deadline of this site. A jump of the node's clock doesn't count.
 func (v *View) TimeLeft(t, now Millis) Millis { return v.moment(now).Until(t) }
 
-// Ago returns the stored time at which something now has an age, as the start of a search for younger things.
+// Ago is the inverse of Age: it returns the stored time of something that has this age now. A search for younger things
+// starts there.
 func (v *View) Ago(age, now Millis) Millis { return Millis(v.Jumps.Ago(int64(now), int64(age))) }
 
 // HereSince returns the time from which a message's lifetime and its wait for a device count.
 func (m Message) HereSince() Millis { return max(m.At, m.Came) }
 
-// HereSince returns the time from which an order's calling and its lapse count.
+// HereSince returns the time from which the deadlines of a roll-call or an order count.
 func (r RollCall) HereSince() Millis { return max(r.Start, r.Came) }
 
 // HereSince returns the time from which an alert's wait for its caller's group counts.
@@ -45,14 +46,14 @@ func (a Alert) HereSince() Millis { return max(a.Raised, a.Came) }
 // API keys, invitations and the like are valid for a time, and stored with their start and their end. A jump of the
 // clock after the start moves the end. Views return the moved end, and Apply compares the stored one with Moment.AsOf.
 
-// givenForATime is a stored object whose times move with the clock.
-type givenForATime[T any] interface{ AfterJumps(clock.Jumps) T }
+// timeLimited is a stored object whose times move with the clock.
+type timeLimited[T any] interface{ AfterJumps(clock.Jumps) T }
 
 // asShown returns a stored object with its times as this node's clock shows them now.
 func asShown[T any](v *View, x T) T {
 	if len(v.Jumps) > 0 {
-		if given, ok := any(x).(givenForATime[T]); ok {
-			return given.AfterJumps(v.Jumps)
+		if limited, ok := any(x).(timeLimited[T]); ok {
+			return limited.AfterJumps(v.Jumps)
 		}
 	}
 	return x
@@ -65,8 +66,8 @@ func allAsShown[T any](v *View, list []T) []T {
 	return list
 }
 
-// moved adds the jumps since began to a time. 0 stays "never".
-func moved(js clock.Jumps, began, t Millis) Millis {
+// plusJumps moves the time t by the clock's jumps since began. 0 stays "never".
+func plusJumps(js clock.Jumps, began, t Millis) Millis {
 	if t == 0 || began == 0 {
 		return t
 	}
@@ -74,9 +75,10 @@ func moved(js clock.Jumps, began, t Millis) Millis {
 }
 
 // AsOf returns the present time without the jumps since began.
-func (m Moment) AsOf(began Millis) Millis { return m.At - (moved(m.Jumps, began, began) - began) }
+func (m Moment) AsOf(began Millis) Millis { return m.At - (plusJumps(m.Jumps, began, began) - began) }
 
-// JumpsFor picks the jumps that a command carries. Expire has all, since a phone may be enrolled for years.
+// JumpsFor picks the jumps that a command carries: normally the recent ones. Expire carries all, since it checks the
+// enrolments of phones, which may last for years.
 func JumpsFor(cmd command.Command, all clock.Jumps) clock.Jumps {
 	if cmd.Type == command.Expire {
 		return all
@@ -85,43 +87,43 @@ func JumpsFor(cmd command.Command, all clock.Jumps) clock.Jumps {
 }
 
 func (k ProgramKey) AfterJumps(js clock.Jumps) ProgramKey {
-	k.Expires = moved(js, k.At, k.Expires)
+	k.Expires = plusJumps(js, k.At, k.Expires)
 	return k
 }
 
 func (l SituationLink) AfterJumps(js clock.Jumps) SituationLink {
-	l.Expires = moved(js, l.At, l.Expires)
+	l.Expires = plusJumps(js, l.At, l.Expires)
 	return l
 }
 
 func (i PhoneInvitation) AfterJumps(js clock.Jumps) PhoneInvitation {
-	i.Ends = moved(js, i.At, i.Ends)
+	i.Ends = plusJumps(js, i.At, i.Ends)
 	return i
 }
 
 func (p EnrolledPhone) AfterJumps(js clock.Jumps) EnrolledPhone {
-	p.Ends = moved(js, p.At, p.Ends)
+	p.Ends = plusJumps(js, p.At, p.Ends)
 	return p
 }
 
 // AfterJumps returns the disclosure with its end moved by the clock's jumps.
 func (d Disclosure) AfterJumps(js clock.Jumps) Disclosure {
 	if d.Ended == 0 {
-		d.Until = moved(js, d.At, d.Until)
+		d.Until = plusJumps(js, d.At, d.Until)
 	}
 	return d
 }
 
 func (x Exercise) AfterJumps(js clock.Jumps) Exercise {
 	if x.Ended == 0 {
-		x.Until = moved(js, x.Began, x.Until)
+		x.Until = plusJumps(js, x.Began, x.Until)
 	}
 	return x
 }
 
 func (i Inject) AfterJumps(js clock.Jumps) Inject {
 	if i.At == 0 {
-		i.Due = moved(js, i.Due-Millis(i.After)*1000, i.Due)
+		i.Due = plusJumps(js, i.Due-Millis(i.After)*1000, i.Due)
 	}
 	return i
 }
@@ -129,7 +131,7 @@ func (i Inject) AfterJumps(js clock.Jumps) Inject {
 // AfterJumps moves the starts of a lock, an approval and a password's life, since their lengths aren't stored.
 func (l Login) AfterJumps(js clock.Jumps) Login {
 	for _, t := range []*Millis{&l.RefusedAt, &l.LockedAt, &l.PasswordAt, &l.ApprovedAt} {
-		*t = moved(js, *t, *t)
+		*t = plusJumps(js, *t, *t)
 	}
 	return l
 }

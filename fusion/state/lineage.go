@@ -23,8 +23,8 @@ type Lineage struct {
 	// Mark is our last op before an incarnation was replaced. An incarnation that acknowledges a later op is
 	// therefore still alive.
 	Mark Described `cbor:"4,keyasint"`
-	// Original says that we take the followed incarnation for the original, and the one that it has replaced
-	// for a copy, because the followed one worked with us first.
+	// Original says that the followed incarnation worked with us first. So we take it for the real site, and the
+	// incarnation that it has replaced for a copy, such as a restored backup.
 	Original bool `cbor:"5,keyasint,omitempty"`
 }
 
@@ -41,8 +41,8 @@ type Standing string
 
 // The standings.
 const (
-	Replaced  Standing = "replaced"  // it was silent when another one came, and may return
-	Rival     Standing = "rival"     // it lives beside the followed one, until an administrator decides
+	Replaced  Standing = "replaced"  // it was silent when another incarnation came, and may return
+	Rival     Standing = "rival"     // it is alive beside the followed one; an administrator must decide
 	Dismissed Standing = "dismissed" // an administrator has chosen another one, or recovered the site
 )
 
@@ -58,7 +58,7 @@ const (
 	Refuse                    // it is a rival already, or dismissed
 )
 
-// settledAfter is how long a successor must have served before its predecessor can't displace it.
+// settledAfter is how long a new incarnation must be followed before the one that it replaced can't displace it.
 const settledAfter = Millis(24 * time.Hour / time.Millisecond)
 
 // MaxOthers limits the incarnations that are remembered of one site.
@@ -122,7 +122,7 @@ func (l *Lineage) Forget(incarnation uint64) {
 	l.Others = slices.DeleteFunc(l.Others, func(o OtherIncarnation) bool { return o.Incarnation == incarnation })
 }
 
-// Note gives an incarnation a standing. The oldest entry makes room for it.
+// Note gives an incarnation a standing. At MaxOthers, the oldest entry is dropped.
 func (l *Lineage) Note(o OtherIncarnation) {
 	l.Forget(o.Incarnation)
 	l.Others = append(l.Others[max(0, len(l.Others)+1-MaxOthers):], o)

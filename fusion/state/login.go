@@ -29,7 +29,7 @@ type Login struct {
 // MaxFormerPasswords limits Login.Former.
 const MaxFormerPasswords = 5
 
-// RefusalMemory is how long refusals count after the last one: a day.
+// RefusalMemory is how long refused log-ins are counted after the last one: a day.
 const RefusalMemory Millis = 24 * 3600 * 1000
 
 // LoginRefusal notes a wrong password or one-time code.
@@ -50,7 +50,7 @@ type Consent struct {
 	At       Millis `json:"at,omitempty"` // set by the server
 }
 
-// Login returns what is kept beside a user. It is empty if there is nothing.
+// Login returns the state of a user's log-in. It is empty if none is stored.
 func (v *View) Login(user string) (Login, error) {
 	l, _, err := kv.Find[Login](v.r, table.Login.Named(user))
 	return asShown(v, l), err

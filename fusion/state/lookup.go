@@ -74,8 +74,8 @@ type HeldLookup struct {
 	ID        fusion.ID     `cbor:"1,keyasint"`
 	AnswerTo  fusion.Site   `cbor:"2,keyasint,omitempty"` // 0 for our own
 	Asked     tree.Set      `cbor:"3,keyasint"`
-	Pending   tree.Set      `cbor:"4,keyasint"` // those that haven't answered
-	Untold    tree.Set      `cbor:"5,keyasint"` // those whose answers we haven't passed on
+	Pending   tree.Set      `cbor:"4,keyasint"` // the asked sites that haven't answered
+	Untold    tree.Set      `cbor:"5,keyasint"` // the sites whose answers we haven't passed up yet
 	People    []FoundPerson `cbor:"6,keyasint,omitempty"`
 	Passed    int           `cbor:"7,keyasint,omitempty"` // counts the people who were passed on, and forgotten
 	More      bool          `cbor:"8,keyasint,omitempty"`
@@ -115,21 +115,21 @@ func (v *View) Lookup(id fusion.ID, user string) (Lookup, error) {
 		}
 		h, err := OwnLookup(r, id, user)
 		r.Fail(err)
-		return Lookup{ID: id, People: placeFound(r, h.People, names), More: h.More, Sites: h.Asked.Len(),
+		return Lookup{ID: id, People: withTreePaths(r, h.People, names), More: h.More, Sites: h.Asked.Len(),
 			Unanswered: unansweredSites(r, h.Pending, names)}
 	})
 }
 
-// placeFound adds each person's path in the tree. It omits those whose sites are no longer below ours.
-func placeFound(r kv.Source, people []FoundPerson, names map[fusion.Site]string) (matches []LookupMatch) {
+// withTreePaths adds each person's path in the tree. It omits those whose sites are no longer below ours.
+func withTreePaths(r kv.Source, people []FoundPerson, names map[fusion.Site]string) (matches []LookupMatch) {
 	self, _ := kv.Get[Site](r, table.Site.Key())
-	province := TreeOf(r)
+	siteTree := TreeOf(r)
 	for _, p := range people {
-		if !province.Within(p.Site, self.Number) {
+		if !siteTree.Within(p.Site, self.Number) {
 			continue
 		}
 		m := LookupMatch{FoundPerson: p}
-		for s := p.Site; s != self.Number; s = province.Parents.Get(s) {
+		for s := p.Site; s != self.Number; s = siteTree.Parents.Get(s) {
 			m.Path = slices.Insert(m.Path, 0, names[s])
 		}
 		matches = append(matches, m)
@@ -139,15 +139,15 @@ func placeFound(r kv.Source, people []FoundPerson, names map[fusion.Site]string)
 
 func unansweredSites(r kv.Source, pending tree.Set, names map[fusion.Site]string) (list []UnansweredSite) {
 	self, _ := kv.Get[Site](r, table.Site.Key())
-	province, routes := TreeOf(r), RoutesOf(r)
+	siteTree, routes := TreeOf(r), RoutesOf(r)
 	for s := range pending.All() {
 		x := UnansweredSite{Site: s, Name: cmp.Or(names[s], SiteName(s)), Reason: "waiting"}
 		switch {
-		case !province.Listed.Has(s):
+		case !siteTree.Listed.Has(s):
 			x.Reason = "out_of_tree"
-		case !province.Within(s, self.Number):
+		case !siteTree.Within(s, self.Number):
 			x.Reason = "moved"
-		case !province.Members.Has(s):
+		case !siteTree.Members.Has(s):
 			x.Reason = "old_release"
 		case !routes.Reachable.Has(s):
 			x.Reason = "cut_off"
@@ -157,7 +157,7 @@ func unansweredSites(r kv.Source, pending tree.Set, names map[fusion.Site]string
 		list = append(list, x)
 	}
 	slices.SortStableFunc(list, func(a, b UnansweredSite) int {
-		return len(province.Above(a.Site)) - len(province.Above(b.Site))
+		return len(siteTree.Above(a.Site)) - len(siteTree.Above(b.Site))
 	})
 	return list
 }
@@ -167,7 +167,7 @@ func (p FoundPerson) AsUnit() Unit {
 }
 
 // Closeness scores how well a person matches the words of a search, and is 0 if a word is missing. A whole name
-// or duty scores 3, a part of one 2, and a deputy's title (副) 1. So 镇长 comes before 副镇长.
+// or duty scores 3, a part of one 2, and a deputy's title (副) 1. So 镇长 (mayor) comes before 副镇长.
 func (p FoundPerson) Closeness(words []string) int {
 	own, score := search.Fold(p.Name+" "+p.Duty), 1
 	whole := strings.FieldsFunc(own, func(r rune) bool { return strings.ContainsRune(" ,;/()、兼", r) })
@@ -179,14 +179,14 @@ func (p FoundPerson) Closeness(words []string) int {
 			score++
 		case strings.Contains(own, word):
 			score += 2
-		case !strings.Contains(search.Fold(p.Org), word):
+		case !strings.Contains(search.Fold(p.Org), word): // a word of the organisation matches, but scores nothing
 			return 0
 		}
 	}
 	return score
 }
 
-// lookupDelay is how long a site gathers empty answers, unless all have come.
+// lookupDelay is how long a site gathers answers that found nobody before it passes them up, unless all have come.
 const lookupDelay = Millis(2000)
 
 // LookupAnswer has the complete answers of some sites.
@@ -203,7 +203,7 @@ func (h *HeldLookup) Add(x LookupAnswer) {
 	taken := make(map[fusion.Site]int)
 	for _, p := range x.People {
 		switch {
-		case !x.Sites.Has(p.Site):
+		case !x.Sites.Has(p.Site): // ignored: an answer speaks only for the sites that it names
 		case taken[p.Site] == MaxFoundAtSite || h.Passed+len(h.People) == MaxFound:
 			h.More = true
 		default:

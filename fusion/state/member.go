@@ -60,7 +60,8 @@ type NamesAsked struct {
 	Sites tree.Set `cbor:"1,keyasint"`
 }
 
-// HasManySites reports whether a group has so many sites that what concerns them all is gathered or left out.
+// HasManySites reports whether a group is shared by so many sites that traffic must be saved: receipts may then travel
+// in batches, and members' names only on request.
 func HasManySites(r kv.Source, group fusion.Number) bool {
 	return kv.Has(r, TreeKey()) && len(SharersOf(r, group)) >= manySites
 }
@@ -84,13 +85,13 @@ type Names struct {
 // NamesOf returns what this site lacks of the names of a group's members.
 func (v *View) NamesOf(group fusion.Number) (Names, error) {
 	return kv.Ask(v.r, func(r kv.Source) Names {
-		if !kv.Has(r, table.Copy.Of(group)) { // its home gets all names
+		if !kv.Has(r, table.Copy.Of(group)) { // the group is ours, and a home site gets all names
 			return Names{}
 		}
-		asked, wanted := kv.Get[NamesAsked](r, NamesAskedKey(group))
+		asked, everAsked := kv.Get[NamesAsked](r, NamesAskedKey(group))
 		owing := SitesOwingNames(r, group)
 		return Names{Lacking: !owing.Empty(),
-			Ask: !owing.Minus(asked.Sites).Empty() || (!wanted && HasManySites(r, group))}
+			Ask: !owing.Minus(asked.Sites).Empty() || (!everAsked && HasManySites(r, group))}
 	})
 }
 
@@ -111,7 +112,7 @@ func IsUnnamed(r kv.Source, n fusion.Number) bool {
 	return !kv.Has(r, table.Unit.Of(n)) && kv.Any(r, table.Membership.Of(n))
 }
 
-// UnnamedUnit stands in for such a member, with its number as its name, so that no list or count leaves it out.
+// UnnamedUnit stands in for a member who is known only by number, so that no list or count leaves them out.
 func UnnamedUnit(n fusion.Number) Unit { return Unit{Number: n, Name: n.String(), Kind: PersonUnit} }
 
 // UnitOrUnnamed returns a unit, also if only its number is known.
@@ -164,7 +165,7 @@ type MemberAdd struct {
 	// From is the stamp of the home site's op that brought it. It is zero at the home site, and for our own
 	// additions until the home site repeats them.
 	From  Stamp `cbor:"5,keyasint"`
-	Early bool  `cbor:"6,keyasint,omitempty"` // it first came past the home site: see takeEarlyMembers
+	Early bool  `cbor:"6,keyasint,omitempty"` // it came directly from another sharer: see takeEarlyMembers
 }
 
 // Stamp orders the home site's ops about a group's members. It is a position in their sequence, not a time.
@@ -207,9 +208,6 @@ type AddOp struct {
 	Priority uint8
 }
 
-// Changes of members go through the group's home. If that stays silent, a site tells the others of its additions
-// itself, or their orders would be green without those people. Removals can wait.
-
 // awaitHomeFor is how long a site waits for a group's home site to repeat (echo) its addition of a member. Then it
 // tells the other sites itself, or their orders would look fully confirmed without that person. Removals can wait.
 const awaitHomeFor = Millis(10_000)
@@ -250,6 +248,7 @@ func unsharedMembers(r kv.Source, group fusion.Number) (units []fusion.Number) {
 	}
 	return units
 }
+
 func NamesAskedKey(group fusion.Number) kv.Key { return table.Tree.Named("W").Number(group) } // NamesAsked
 
 func UnechoedKey() kv.Key { return table.Tree.Named("U") } // group → when we added a member

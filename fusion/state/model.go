@@ -228,7 +228,7 @@ const (
 	Accepted ReceiptState = iota + 1
 	Delivered
 	Read
-	Signed // 签收
+	Signed // the recipient has signed for it (签收)
 )
 
 // Receipt is the furthest state of one message at one recipient, with the time and the person of each step.

@@ -8,7 +8,7 @@ import (
 
 // This file has the bookkeeping that every command does: the record's counters, and the outcome of each request ID.
 
-// Counters is the record that every command reads and writes.
+// Counters is the one stored value that every command reads and writes.
 type Counters struct {
 	Event   uint64 `cbor:"1,keyasint"`           // last event
 	Trimmed uint64 `cbor:"2,keyasint,omitempty"` // events up to this one are deleted
@@ -23,7 +23,7 @@ type Counters struct {
 	Tail    uint64 `cbor:"9,keyasint,omitempty"`
 	Weight  uint64 `cbor:"10,keyasint,omitempty"` // octets of the messages' texts from Tail on
 	Transit int    `cbor:"11,keyasint,omitempty"` // letters of other sites that this site forwards
-	Pace    Millis `cbor:"12,keyasint,omitempty"` // see noteMessagePace
+	Pace    Millis `cbor:"12,keyasint,omitempty"` // measures the rate of messages: see noteMessagePace
 
 	Provisional Provisional `cbor:"13,keyasint,omitzero"`
 }
@@ -32,7 +32,8 @@ type Counters struct {
 type Outcome struct {
 	Result Result       `cbor:"1,keyasint"`
 	Type   command.Type `cbor:"2,keyasint"`
-	// Object: the command made an object. The outcome is kept as long as that exists, and forgetAfter longer.
+	// Object says that the command made an object. The outcome is kept while the object exists, and for forgetAfter
+	// more.
 	Object bool        `cbor:"3,keyasint,omitempty"`
 	Origin fusion.Site `cbor:"4,keyasint,omitempty"` // of a circular
 }
