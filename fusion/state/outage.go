@@ -26,17 +26,19 @@ func NextOutage(r kv.Source, own Condition, at Millis) (x Outage, changed bool) 
 	// A UPS that no longer answers doesn't say that the mains is back.
 	x.OnBattery = has("on_battery") || has("battery_low") || (has("ups_unknown") && last.OnBattery)
 	for _, l := range own.Links {
-		if l.State != "reachable" || !slices.Contains(l.Bearers, "internet") { // by name: old commands have no more
+		hasIP := slices.Contains(l.Bearers, "internet") // old commands say nothing of a bearer but its name
+		if l.State != "reachable" || !hasIP {
 			x.Links = append(x.Links, LinkCondition{Site: l.Site, State: l.State, Bearers: l.Bearers, Heard: l.Heard})
 		}
 	}
-	x.At = last.At
+	x.At = last.At // so that the comparison ignores the time
 	changed = !there || !reflect.DeepEqual(x, last)
 	x.At = at
 	return x, changed
 }
 
-// OutageDue reports whether a condition is news for the history. A site without links starts it at its first power cut.
+// OutageDue reports whether a condition would add an Outage to the history. A site without links has no history
+// until its first power cut.
 func (v *View) OutageDue(own Condition, now Millis) (bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) bool {
 		x, changed := NextOutage(r, own, now)

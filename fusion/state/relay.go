@@ -34,8 +34,8 @@ type RelayLetter struct {
 	Envelope fusion.ID `json:"envelope,omitzero"`
 }
 
-// MaxLetters limits the letters in one command. It applies as many as there is room for; the caller proposes
-// the rest again.
+// MaxLetters limits the letters in one command. The command applies as many as its write limit allows, and the
+// caller proposes the rest again.
 const MaxLetters = 512
 
 // RelayForwarding lists letters that have arrived in the record of the next site.
@@ -62,8 +62,8 @@ func (v *View) Untaken(x RelayTaking) (RelayTaking, error) {
 	})
 }
 
-// Unblocked reports whether work is left that had no room in earlier commands. A RelayTaking without letters
-// continues it.
+// Unblocked reports whether earlier commands have left work undone because of their write limit. A RelayTaking
+// without letters continues that work.
 func (v *View) Unblocked() (bool, error) {
 	if left, err := v.View.Unblocked(); left || err != nil {
 		return left, err
@@ -83,8 +83,13 @@ func (v *View) Heard(s fusion.Site) (Millis, error) {
 // see ledger.RecallMissed. Over a thin link we wait for the next ordinary op instead.
 func NeedsProbe(r kv.Source, a *op.Ack) bool {
 	self, _ := kv.Get[Site](r, table.Site.Key())
-	return len(ledger.Missed(r, a)) > 0 && a.Incarnation == self.Incarnation && IsUpgraded(r) &&
-		RoutesOf(r).Fast.Has(a.By) && !self.Number.Terminal() && !a.By.Terminal() && !ledger.Waits(r, a.By, SiteRef)
+	mayHaveLostOps := len(ledger.Missed(r, a)) > 0 && a.Incarnation == self.Incarnation
+	if !mayHaveLostOps || !IsUpgraded(r) {
+		return false
+	}
+	betweenSites := !self.Number.Terminal() && !a.By.Terminal()
+	// The probe is the op about SiteRef, so there is no need for another while such an op waits.
+	return RoutesOf(r).Fast.Has(a.By) && betweenSites && !ledger.Waits(r, a.By, SiteRef)
 }
 
 // Every op costs each site on its way a letter, a signature and an acknowledgement. So a group that is shared with

@@ -29,14 +29,16 @@ func releaseOf(r kv.Source, s fusion.Site) Release {
 		return Release{Version: EntryOf(r, TreeOf(r), s).Version}
 	}
 	x, _ := kv.Get[Release](r, ReleaseKey(s, LineageOf(r, s).Followed))
-	forgotUs := x.Version < Version03 && OneSided(r).Has(s)         // so it won't tell us
+	forgotUs := x.Version < Version03 && OneSided(r).Has(s)         // it was restored, and won't tell us
 	onlyInferred := x.Version < Version03 && PeerOf(r, s).OnlyMet() // such a site sends no greeting
-	if (x.Version != 0 && !forgotUs && !onlyInferred) || !kv.Has(r, TreeKey()) {
+	isReliable := x.Version != 0 && !forgotUs && !onlyInferred
+	if isReliable || !kv.Has(r, TreeKey()) {
 		return x
 	}
-	// Until a new neighbour has spoken, the tree says what it runs.
+	// Until a neighbour has told its release, the version in its entry of the tree counts.
 	p, e := PeerOf(r, s), EntryOf(r, TreeOf(r), s)
-	if p.Uninvited || (e.Identity == p.Identity() && (forgotUs || !kv.Any(r, ReleasesKey(s)))) {
+	sameKey := e.Identity == p.Identity() // otherwise the entry describes another server
+	if p.Uninvited || (sameKey && (forgotUs || !kv.Any(r, ReleasesKey(s)))) {
 		x.Version = e.Version
 	}
 	return x

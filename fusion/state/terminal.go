@@ -76,8 +76,8 @@ func WordsIn(o *op.Op) (words Alert, isAlert bool) {
 	return Alert{}, false
 }
 
-// A guest is another member's field terminal that can't reach its home. Its letters still go there. This site
-// forwards them, and meanwhile shows what a dispatcher must see. See Field terminals in DESIGN.md.
+// A guest is a field terminal of another site of the tree that can't reach its home site. Its letters are still
+// addressed to that home. This site forwards them, and meanwhile shows what a dispatcher must see.
 
 // GuestStays is how long a site writes to a guest after its last visit or letter. By then it may have gone home.
 const GuestStays = time.Hour
@@ -85,7 +85,7 @@ const GuestStays = time.Hour
 // IsGuest reports whether a peer is another site's field terminal.
 func (p Peer) IsGuest() bool { return p.Site.Terminal() && p.Uninvited }
 
-// GuestOf returns a terminal as its home has listed it. It is zero for one of ours.
+// GuestOf returns a terminal as its home site's entry in the tree describes it. It is zero for our own terminals.
 func GuestOf(r kv.Source, s fusion.Site) Peer {
 	self, _ := kv.Get[Site](r, table.Site.Key())
 	if s.Home() == self.Number || self.Number.Terminal() {
@@ -95,7 +95,8 @@ func GuestOf(r kv.Source, s fusion.Site) Peer {
 	if home.Site == 0 {
 		return Peer{}
 	}
-	entry := RollOf(r, home.Site).Self // newer than its parent's copy, where it is known
+	// The home's own signed statement (its roll) is newer than its entry in its parent's, but we may lack it.
+	entry := RollOf(r, home.Site).Self
 	if entry.Identity != home {
 		entry = EntryOf(r, TreeOf(r), home.Site)
 	}
@@ -106,7 +107,7 @@ func GuestOf(r kv.Source, s fusion.Site) Peer {
 	return Peer{Site: s, Name: t.Name, Key: t.Key[:], Box: t.Box[:], Uninvited: true}
 }
 
-// ownTerminals lists our terminals for the tree.
+// ownTerminals lists our terminals for our entry in the tree.
 func ownTerminals(r kv.Source) tree.Terminals {
 	var list []tree.Terminal
 	kv.Each(r, table.Peer.Key(), table.Peer.Of(fusion.LocalNumbers), kv.Ascending, func(_ kv.Key, p Peer) bool {
@@ -121,11 +122,11 @@ func ownTerminals(r kv.Source) tree.Terminals {
 
 const (
 	maxListedName = 45 // octets
-	// maxListedBelow limits the children's terminals in a roll, in octets. Only we know those beyond it.
+	// maxListedBelow limits the octets of our children's terminals in our roll. Further ones aren't passed on.
 	maxListedBelow = 48 << 10
 )
 
-// fitTerminals leaves out the terminals of those children for which a roll has no room.
+// fitTerminals leaves out the terminals of each child whose list would exceed maxListedBelow.
 func fitTerminals(children []tree.Entry) []tree.Entry {
 	room := maxListedBelow
 	for i, e := range children {
@@ -137,7 +138,7 @@ func fitTerminals(children []tree.Entry) []tree.Entry {
 	return children
 }
 
-// IsCutHere reports whether this site had enrolled a terminal itself, with the same key, and has cut it out.
+// IsCutHere reports whether this site had enrolled a terminal itself, with the same key, and has revoked it.
 func IsCutHere(r kv.Source, guest Peer) bool {
 	old, _ := kv.Get[Peer](r, table.Peer.OfSite(guest.Site))
 	return old.Cut != 0 && !old.Uninvited && slices.Equal(old.Key, guest.Key)
@@ -176,7 +177,7 @@ func (v *View) RollsAbove() ([]tree.Statement, error) {
 	})
 }
 
-// Guest returns the key that another member has listed for its terminal. It is zero for any other.
+// Guest returns the key of another site's terminal, as the tree has it. It is zero for any other number.
 func (v *View) Guest(s fusion.Site) (tree.Identity, error) {
 	return kv.Ask(v.r, func(r kv.Source) tree.Identity { return GuestOf(r, s).Identity() })
 }

@@ -57,8 +57,8 @@ const (
 	MoveBack    = "normal"  // undoes either
 )
 
-// ThinMove moves one of our ops that waits for a site. The queue protects calls for help, because releases may
-// differ on what is one.
+// ThinMove changes the place of one of our ops in the queue for a site. Calls for help are protected by the relay's
+// queue and not by the record, because releases may differ on what counts as one.
 type ThinMove struct {
 	Site fusion.Site `cbor:"1,keyasint"`
 	Op   fusion.ID   `cbor:"2,keyasint"`
@@ -87,6 +87,7 @@ func (v *View) ThinFurtherOn(sites tree.Set) (tree.Set, error) {
 		routes, t := RoutesOf(r), TreeOf(r)
 		for s := range sites.Minus(routes.Fast).All() {
 			parent := t.Parents.Get(s)
+			// An untried link is a thin one on which s hasn't answered lately. Reachable doesn't count such links.
 			untried := routes.Reachable.Has(parent) && LinksOf(r, parent).Untried.Has(s)
 			if routes.Fast.Has(routes.Next.Get(s)) && (untried || routes.Reachable.Has(s)) {
 				thin.Add(s)

@@ -10,9 +10,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// This file reads the tree of sites from the record. Each site signs two statements: its roll, with its parent,
+// This file reads the tree of sites from the record. Each site signs two statements: its "roll", with its parent,
 // children and revocations, and its links. The tree and the routes are computed from those, and stored. See
 // fusion/relay/tree/DESIGN.md.
+
+// In a tree.Tree, Listed has all sites, and Parents the parent of each. Members are the listed sites that take part:
+// they have given their parent a roll, which old releases don't. Within(a, b) says that a is b or lies below it.
+// A site is "cut out" when its key is revoked, for example because its server was stolen.
 
 // Tree returns the tree of sites. It is empty if this site has neither a parent nor children.
 func (v *View) Tree() (*tree.Tree, error) { return kv.Ask(v.r, TreeOf) }
@@ -86,7 +90,7 @@ func (v *View) TreeEntry(s fusion.Site) (tree.Entry, error) {
 	return kv.Ask(v.r, func(r kv.Source) tree.Entry { return EntryOf(r, TreeOf(r), s) })
 }
 
-// FarSites returns the members of our tree that this site has no record of: all but itself and its neighbours.
+// FarSites returns the members of our tree that have no stored Peer here: all but this site and its neighbours.
 func FarSites(r kv.Source) tree.Set {
 	members := TreeOf(r).Members
 	if members.Empty() {
@@ -100,8 +104,8 @@ func FarSites(r kv.Source) tree.Set {
 	return members.Minus(near)
 }
 
-// PeerOf returns another site: a neighbour, which is enrolled here, or else a member of the tree or its
-// terminal. Only a neighbour has an authority and addresses.
+// PeerOf returns another site: a neighbour, which is enrolled here, or else a member of the tree, a member's
+// terminal, or a site that was cut out. Only a neighbour has a certificate authority and addresses.
 func PeerOf(r kv.Source, s fusion.Site) Peer {
 	p, isNeighbour := kv.Get[Peer](r, table.Peer.OfSite(s))
 	if isNeighbour || !kv.Has(r, TreeKey()) {
@@ -117,7 +121,7 @@ func PeerOf(r kv.Source, s fusion.Site) Peer {
 	}
 	for _, x := range RevocationsAt(r, RevocationsKey()) {
 		if x.Site == s {
-			p = Peer{Site: s, Name: x.Name, Cut: max(Millis(x.At), 1)}
+			p = Peer{Site: s, Name: x.Name, Cut: max(Millis(x.At), 1)} // 0 would mean that it isn't cut out
 		}
 	}
 	return p
@@ -167,7 +171,7 @@ type TreeHealth struct {
 
 	IsRoot     bool
 	IsOrphan   bool // a site above this one was cut out
-	HasOrphans bool // below a site that this one has cut out, or was the parent of
+	HasOrphans bool // orphans lie below a site that we have cut out, or that was our child
 	LacksChild bool // the tree has a child of ours that isn't enrolled here, since our backup was older
 	// HasUnplaced says that files go to a site that has never told its place, and so gets no warnings.
 	HasUnplaced bool
@@ -175,8 +179,8 @@ type TreeHealth struct {
 	HasApplicants bool
 }
 
-// orphansAlarmFor is how long orphans count as a problem. It is short, since an orphaned township may never return,
-// or may have been invented by whoever stole its parent's server.
+// orphansAlarmFor is how long orphans, the sites below one that was cut out, count as a problem. It is short, since an
+// orphaned township may never return, or may have been invented by whoever stole its parent's server.
 const orphansAlarmFor = Millis(24 * 3600_000)
 
 // TreeHealth reads only a few records, however large the tree is.

@@ -11,7 +11,7 @@ import (
 
 // Two members of the tree "meet" when a thin link or a carried file connects them. They become neighbours without an
 // invitation, with the keys that the tree gives: see "Any two members" in fusion/relay/THIN.md. The file ends with
-// orphans: sites that have left the tree because a site above them was cut out.
+// orphans: sites that have left the tree because a site above them was cut out, that is, its key was revoked.
 
 // Meeting makes a member of the tree a neighbour, unless it is one.
 type Meeting struct {
@@ -28,14 +28,14 @@ func (p Peer) OnlyMet() bool { return p.Uninvited && len(p.CA) == 0 }
 var ErrNoKeys = fusion.E(fusion.NotFound, "peer_unknown",
 	"the site is neither enrolled here, nor a member of the tree that runs this release; see \"site list\"")
 
-// StrangerOf returns a member as the neighbour that it would become.
+// StrangerOf returns the Peer that a Meeting would store for a member of the tree, or for a member's field terminal.
 func StrangerOf(r kv.Source, s fusion.Site) (Peer, error) {
 	if guest := GuestOf(r, s); guest.Site != 0 && !IsCutHere(r, guest) {
 		return guest, nil
 	}
 	self, _ := kv.Get[Site](r, table.Site.Key())
 	p, t := PeerOf(r, s), TreeOf(r)
-	box := EntryOf(r, t, s).Box
+	box := EntryOf(r, t, s).Box // the key to which files for it are encrypted
 	// A parent or child that a restore has lost is enrolled again by an administrator.
 	isKin := p.Parent == self.Number || t.Parents.Get(self.Number) == s
 	if !p.Enrolled() || box == (tree.Key{}) || isKin {
@@ -53,7 +53,8 @@ func (v *View) MeetingDue(x Meeting) (due bool, refusal error) {
 			_, refusal = StrangerOf(r, x.Site)
 			return refusal == nil
 		}
-		return (x.Carried && MayCarry(r, x.Site)) || len(AlertsForStick(r, x))+len(ReportsForStick(r, x)) > 0
+		becomesCarried := x.Carried && MayCarry(r, x.Site)
+		return becomesCarried || len(AlertsForStick(r, x))+len(ReportsForStick(r, x)) > 0
 	})
 	if err != nil {
 		return false, err
@@ -61,7 +62,7 @@ func (v *View) MeetingDue(x Meeting) (due bool, refusal error) {
 	return due, refusal
 }
 
-// CarriedSites returns the neighbours to which files are carried.
+// CarriedSites returns the neighbours to which somebody carries files, for example on a USB stick.
 func CarriedSites(r kv.Source) tree.Set {
 	sites, _ := kv.Get[tree.Set](r, CarriedKey())
 	return sites
@@ -72,8 +73,8 @@ func MayCarry(r kv.Source, s fusion.Site) bool {
 	return !s.Terminal() && !RoutesOf(r).Fast.Or(CarriedSites(r)).Has(s)
 }
 
-// AlertsForStick lists the untaken alerts to put on a USB stick, since no link is known to reach the next site
-// above.
+// AlertsForStick lists the alerts that no dispatcher has taken, and that go on a USB stick because no link is known to
+// reach the next site above. A stick for a site below us gets none.
 func AlertsForStick(r kv.Source, x Meeting) []Alert {
 	self, _ := kv.Get[Site](r, table.Site.Key())
 	t := TreeOf(r)
@@ -84,14 +85,16 @@ func AlertsForStick(r kv.Source, x Meeting) []Alert {
 	// A dead parent seems reachable over a thin link for an hour. If the stick bypasses it, trust only fast links.
 	SetIf(&reachable, RoutesOf(r).Fast, x.Site != t.Parents.Get(self.Number))
 	return slices.DeleteFunc(OpenAlerts(r), func(a Alert) bool {
-		x := ClimbOf(r, a)
+		climb := ClimbOf(r, a)
 		// A link that has just broken still seems to be up, so only a confirmation shows that the way works.
-		confirmed := (x.Asked != 0 && !x.Silent) || !IsUpgraded(r)
-		return a.State != AlertRaised || x.Next == 0 || (reachable.Has(x.Next) && confirmed) || len(a.Calls) >= MaxCalls
+		confirmed := (climb.Asked != 0 && !climb.Silent) || !IsUpgraded(r)
+		canClimb := a.State == AlertRaised && climb.Next != 0 && len(a.Calls) < MaxCalls
+		return !canClimb || (reachable.Has(climb.Next) && confirmed)
 	})
 }
 
-// ReportsForStick lists the reports that our parent lacks, if a stick is written for a site above it.
+// ReportsForStick lists the reports that our parent lacks, if a stick is written for a site above the parent, and no
+// fast route leads to the parent.
 func ReportsForStick(r kv.Source, x Meeting) []Report {
 	t := TreeOf(r)
 	if !x.Stick {
@@ -107,7 +110,7 @@ func (v *View) Orphans() ([]tree.Entry, error) {
 	return kv.Ask(v.r, func(r kv.Source) []tree.Entry {
 		self, _ := kv.Get[Site](r, table.Site.Key())
 		place, _ := kv.Get[SitePlace](r, PlaceKey())
-		// A cut parent is forgotten once its number has a new server.
+		// The Peer of a parent that was cut out is deleted once a new server has taken its number.
 		forgotten := !kv.Has(r, table.Peer.OfSite(place.Parent)) && RollOf(r, place.Parent).Self.Site != 0
 		if forgotten || PeerOf(r, place.Parent).Cut != 0 {
 			return []tree.Entry{{Identity: tree.Identity{Site: self.Number}, Name: self.Name}}

@@ -16,8 +16,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// This file makes this site's own statements to the tree: its roll, which names its parent and children, and its
-// links. It also has which neighbours are still owed statements, and what follows when a site gets a new server.
+// This file makes this site's two signed statements to the tree: its "roll", which names its parent and children, and
+// its links. It also says which neighbours are still owed statements, and what follows when a site gets a new server
+// after its old one was cut out (revoked). tree.go explains the words of the tree.
 
 // TreeStatements are this site's own statements. The leader signs them, since the record has no key.
 type TreeStatements struct {
@@ -31,11 +32,11 @@ func (v *View) DueStatements(key op.Key, links tree.Links) (TreeStatements, erro
 		if !inTree {
 			return due
 		}
-		add := func(kind tree.Kind, content any, step uint64) {
+		add := func(kind tree.Kind, content any, serialStep uint64) {
 			body, err := command.Marshal(content)
 			r.Fail(err)
 			if was := StatementOf(r, kind, roll.Self.Site); !bytes.Equal(was.Body, body) {
-				s := tree.Statement{Kind: kind, By: roll.Self.Identity, Serial: was.Serial + step, Body: body}
+				s := tree.Statement{Kind: kind, By: roll.Self.Identity, Serial: was.Serial + serialStep, Body: body}
 				due.Statements = append(due.Statements, s.Signed(key))
 			}
 		}
@@ -67,42 +68,46 @@ func ownRoll(r kv.Source, key op.Key) (roll, old tree.Roll, inTree bool) {
 		Incarnation: self.Incarnation, Backup: int64(restore.Backup),
 	}
 	if i := slices.IndexFunc(near, func(p Peer) bool { return p.Site == place.Parent }); i >= 0 {
-		if roll.Parent, roll.Consent = near[i].Identity(), old.Consent; roll.Parent != old.Parent {
+		roll.Parent, roll.Consent = near[i].Identity(), old.Consent
+		if roll.Parent != old.Parent {
 			roll.Consent = tree.ConsentTo(roll.Parent, key)
 		}
 	}
-	for _, p := range near {
+	for _, p := range near { // a restored site says which neighbours it still knows: see View.HasForgotten
 		if restored && !p.OnlyMet() {
 			roll.Enrolled.Add(p.Site)
 		}
 	}
 	addReach(r, &roll)
 	roll.Self.Terminals = ownTerminals(r)
-	moved := old.Self.Site != 0 && old.Parent != roll.Parent
-	roll.Public = old.Public || len(roll.Children) > 0 || len(near) > 1 || moved || restored
-	hasPlace := old.Self.Site != 0 || roll.Parent.Site != 0 || len(roll.Children) > 0
+	hadRoll := old.Self.Site != 0
+	hasNewParent := hadRoll && old.Parent != roll.Parent
+	// Public statements go to all sites. Those of a leaf with one neighbour would tell them nothing.
+	roll.Public = old.Public || len(roll.Children) > 0 || len(near) > 1 || hasNewParent || restored
+	hasPlace := hadRoll || roll.Parent.Site != 0 || len(roll.Children) > 0
 	return roll, old, hasPlace
 }
 
-// ownChildren lists the neighbours that name us as their parent with our consent. A child stays until another parent has
-// it: a stolen site mustn't escape its revocation by leaving, and our backup may be older than a child.
+// ownChildren lists the neighbours that name us as their parent with our consent. A child of the old roll remains until
+// another parent lists it: a stolen site mustn't escape its revocation by leaving, and after a restore our record may
+// lack a child.
 func ownChildren(r kv.Source, self tree.Identity, old tree.Roll, near []Peer) []tree.Entry {
 	t, children := TreeOf(r), make(map[fusion.Site]tree.Entry)
-	hasMoved := func(id tree.Identity) bool {
+	hasOtherParent := func(id tree.Identity) bool {
 		return t.Parents.Get(id.Site) != self.Site && EntryOf(r, t, id.Site).Identity == id
 	}
 	for _, e := range old.Children {
-		if !hasMoved(e.Identity) {
+		if !hasOtherParent(e.Identity) {
 			children[e.Site] = e
 		}
 	}
 	for _, p := range near {
 		e, namesUs := tree.Entry{Identity: p.Identity(), Name: p.Name, Code: p.Code}, p.Parent == self.Site
-		if its := RollOf(r, p.Site); its.Self.Identity == e.Identity {
-			e, namesUs = its.Self, its.Parent == self
+		if itsRoll := RollOf(r, p.Site); itsRoll.Self.Identity == e.Identity {
+			e, namesUs = itsRoll.Self, itsRoll.Parent == self
 		}
 		switch {
-		case p.Uninvited:
+		case p.Uninvited: // it can't become our child: see Peer.Uninvited
 		case !IsMereNeighbour(r, p.Site) && namesUs:
 			children[p.Site] = e
 		case IsMereNeighbour(r, p.Site) && children[p.Site].Identity == e.Identity: // cut out, and back as a neighbour
@@ -159,7 +164,7 @@ func ValidDishes(list []string) bool {
 	return len(list) <= MaxAddresses && !slices.ContainsFunc(list, func(a string) bool { return !Printable(a, MaxName) })
 }
 
-// ReachDue reports whether the record lacks what a node would say, and can take it.
+// ReachDue reports whether a node's Reach differs from the stored one. It is false at a site without peers.
 func (v *View) ReachDue(x Reach) (bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) bool {
 		old, _ := kv.Get[Reach](r, ReachKey().Text(x.Node))
@@ -204,7 +209,7 @@ func (v *View) NewServers() (map[fusion.Site]Millis, error) {
 // RollVoided is RollEntry.How for a unit whose confirmation no longer counts, since its site has a new server.
 const RollVoided = "voided"
 
-// Voids reports whether a confirmation of some time is too old for an entry.
+// Voids reports whether a confirmation doesn't count, because it was made before the entry was voided.
 func (e RollEntry) Voids(confirmed Millis) bool { return e.How == RollVoided && confirmed < e.At }
 
 // LastCut returns the time of a site's latest revocation in a list, or 0.
@@ -226,7 +231,7 @@ func (v *View) CutAt(s fusion.Site) (Millis, error) {
 type OwedStatements struct {
 	Rolls    tree.Set `cbor:"1,keyasint"`
 	Links    tree.Set `cbor:"2,keyasint"`
-	WantsAll bool     `cbor:"3,keyasint,omitempty"` // for treeOp
+	WantsAll bool     `cbor:"3,keyasint,omitempty"` // we ask the neighbour for all of its statements
 }
 
 // TreeRef is the ledger's subject for the op that carries statements.
@@ -243,10 +248,10 @@ func NeighboursAwaitingStatements(r kv.Source) (sites []fusion.Site) {
 	fast, carried := LinksOf(r, self.Number).Fast, CarriedSites(r)
 	for _, k := range owed {
 		s := k.LastSite()
-		due := fast.Has(s) && !ledger.Waits(r, s, TreeRef)
+		due := fast.Has(s) && !ledger.Waits(r, s, TreeRef) // only one such op waits at a time
 		if !fast.Has(s) && carried.Has(s) {
 			x, _ := kv.Get[OwedStatements](r, k)
-			due = !x.Rolls.Empty()
+			due = !x.Rolls.Empty() // statements of links alone aren't sent by file
 		}
 		if due && !MayRun02(r, s) {
 			sites = append(sites, s)

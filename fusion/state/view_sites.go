@@ -14,7 +14,7 @@ import (
 
 // These queries are about other sites: which are known, which share a group, and how far a message has come to them.
 
-// Peers lists the other sites that were enrolled, by number, including those that were cut out.
+// Peers lists the other sites that were enrolled, by number, including those that were cut out (revoked).
 func (v *View) Peers() ([]Peer, error) { return all[Peer](v, table.Peer.Key()) }
 
 // Peer returns another site: one that was enrolled here, or a member of the tree.
@@ -54,7 +54,8 @@ func (v *View) KnowsFarLinks() (bool, error) {
 	})
 }
 
-// MessageBranch is the first hop of a message that travels as a circular, with the sites that still lack it.
+// MessageBranch is the first hop of a message that travels as a circular (an op that is passed on through the tree),
+// with the sites that still lack it.
 type MessageBranch struct {
 	op.Branch
 	Parcel fusion.ID // the op that waits for the neighbour; zero if none does

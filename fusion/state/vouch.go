@@ -36,15 +36,17 @@ func (x *VouchedOp) Parties() (from fusion.Number, to []fusion.Number) {
 	return m.From, m.To
 }
 
-// MayVouch reports whether a site's word for an op counts at another site. A site speaks for its subtree, whose keys
-// it certifies anyway. To its subtree it also speaks for the rest of the tree, but only in messages, since those are
-// shown as vouched for.
+// MayVouch reports whether a receiver (at) accepts an op on a voucher's word (by). A site speaks for its subtree, whose
+// keys it certifies anyway. To its subtree it also speaks for the rest of the tree, but only in messages, since those
+// are shown as vouched for. No site speaks for an author whose key is revoked.
 func MayVouch(r kv.Source, by, at fusion.Site, o *op.Op) bool {
 	t := TreeOf(r)
 	if !IsVouchable(o.Type) || !t.Members.Has(by) || o.Origin == at || PeerOf(r, o.Origin).Cut != 0 {
 		return false
 	}
-	return t.Within(o.Origin, by) || (o.Type == op.MessageSent && t.Within(at, by) && !t.Within(o.Origin, at))
+	forItsSubtree := t.Within(o.Origin, by)
+	toItsSubtree := t.Within(at, by) && !t.Within(o.Origin, at) // and the author isn't below the receiver
+	return forItsSubtree || (toItsSubtree && o.Type == op.MessageSent)
 }
 
 // ThinNeighbours returns the sites to which we have thin links only, whether they have answered there or not.
