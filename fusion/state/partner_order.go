@@ -12,8 +12,8 @@ import (
 // Orders pass between us and a partner, another organisation to which some of our groups are disclosed.
 //
 // Our order to such a group lists the partner among those who must confirm. A partner can't confirm by itself, so it
-// is listed like a radio net, which a dispatcher ticks off. A partner's own order arrives as a message. Each site
-// stores an empty RollCall, its "list", with it, so that the order stands until it is called off.
+// is listed like a radio net, for which a dispatcher confirms. A partner's own order arrives as a message. Our orders
+// are stored as RollCalls ("lists"), so that message gets an empty one too, and stands until it is called off.
 
 // PartnerNet begins the name of the radio net that stands for a partner or its device.
 const PartnerNet = "partner/"
@@ -43,7 +43,7 @@ func (v *View) PartnersOrdered(groups []fusion.Number, exercise string, now Mill
 	return kv.Ask(v.r, func(r kv.Source) []RollEntry { return PartnersOrdered(r, groups, exercise, v.moment(now)) })
 }
 
-// deviceReads reports whether an order is disclosed to the partner of a device's unit. In doubt it isn't.
+// deviceReads reports whether an order is disclosed to the partner of a device's unit. After an error it is false.
 func (v *View) deviceReads(unit fusion.Number, order Message) bool {
 	devices, _ := v.TAKDevices()
 	readers, _ := v.PartnersOrdered(order.To, order.Exercise, order.At)
@@ -53,7 +53,7 @@ func (v *View) deviceReads(unit fusion.Number, order Message) bool {
 	})
 }
 
-// IsPartners reports whether an entry stands for a partner or its device, which only a dispatcher ticks off.
+// IsPartners reports whether an entry stands for a partner or its device, for which only a dispatcher can confirm.
 func (e RollEntry) IsPartners() bool { return strings.HasPrefix(e.Net, PartnerNet) }
 
 // partnersOrdersSince lists the partners' orders to a group that have come since a time, and aren't called off.
@@ -77,6 +77,7 @@ func lastingPartnersOrders(r kv.Source, groups []fusion.Number, now Moment) (ord
 			}
 		}
 	}
+	// Orders without a list are sought among the messages of the groups in which a partner may write.
 	for _, d := range OpenDisclosures(r) {
 		for _, g := range d.Groups {
 			if !d.Write || !d.InForce(now.AsOf(d.At)) || !slices.Contains(groups, g) {
@@ -101,7 +102,8 @@ func (v *View) LastingPartnersOrders(groups []fusion.Number, now Millis) ([]Mess
 // PartnersListID returns the ID of the empty list that is stored with a partner's order.
 func PartnersListID(message fusion.ID) fusion.ID { return message.Derive("standing") }
 
-// PartnersCallOffID returns the ID of the message that calls a partner's order off. Other sites know it by that.
+// PartnersCallOffID returns the ID of the message that calls a partner's order off. Other sites recognise the
+// call-off by this ID.
 func PartnersCallOffID(order fusion.ID) fusion.ID { return CallOffID(PartnersListID(order), 0) }
 
 // IsPartners reports whether the list stands for a partner's order, and so has nobody on it.

@@ -276,13 +276,14 @@ const (
 	TerminalSilent Obstacle = "terminal_silent" // the message waits for a field terminal that hasn't answered
 )
 
-// Obstacles returns only the counts of unreachable people. Tallies between sites lack them, so the sites above
-// count the recipients that they are sent.
+// Obstacles returns only the counts of unreachable people. The tallies that sites send upwards lack these counts, so
+// a site above works them out from the Recipient rows that it gets.
 func (t Tally) Obstacles() Tally {
 	return Tally{Unreachable: t.Unreachable, Bounced: t.Bounced, Withheld: t.Withheld}
 }
 
-// FindRecipient returns a person's row, or the one into which it was merged.
+// FindRecipient returns a person's row. If two entries of the person were merged (PeopleMerge), it returns the row
+// that still counts.
 func FindRecipient(s kv.Source, notice fusion.ID, site fusion.Site, unit fusion.Number) (Recipient, bool) {
 	r, there := kv.Get[Recipient](s, RecipientKey(notice, site, unit))
 	if r.Why != MergedAway {
@@ -296,8 +297,8 @@ func FindRecipient(s kv.Source, notice fusion.ID, site fusion.Site, unit fusion.
 	return Recipient{}, false
 }
 
-// ListedAs returns the number under which a notice lists one of this site's people. It is a former one if the notice
-// ended before a merge.
+// ListedAs returns the number under which a notice lists one of this site's people. That is a former number if the
+// notice ended before the person's entries were merged.
 func (v *View) ListedAs(notice fusion.ID, unit fusion.Number) fusion.Number {
 	all := v.SamePerson(unit)
 	if len(all) == 1 {

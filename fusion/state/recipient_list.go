@@ -158,18 +158,20 @@ type ListProgress struct {
 	StandIns bool     `cbor:"4,keyasint,omitempty"` // a deputy was asked
 }
 
-// OwnUnits leaves out the units of other sites, which table.Copy lists. Only their own site can text and call
-// them.
+// OwnUnits leaves out the units of other sites, since only their own site can text and call them. table.Copy has
+// the numbers that belong to other sites.
 func (v *View) OwnUnits(units []fusion.Number) ([]fusion.Number, error) {
 	return kv.Ask(v.r, func(r kv.Source) []fusion.Number {
 		return slices.DeleteFunc(slices.Clone(units), func(n fusion.Number) bool { return kv.Has(r, table.Copy.Of(n)) })
 	})
 }
 
-// MembersElsewhere lists the members at other sites of the groups that a call list names, or a warning that stays here.
-// An order's call list has none, since each site calls its own people for an order.
+// MembersElsewhere lists the people of other sites in the groups that a notice names. It applies only to call lists,
+// and to warnings that go to no other site (NamedOnly). An order's call list has no such people, since each site
+// calls its own people for an order.
 func MembersElsewhere(r kv.Source, n Notice) (foreign []Unit) {
-	if (n.Kind != CallList && !n.Audience.NamedOnly) || len(n.Audience.Groups) == 0 || !OrderOfCallList(r, n).IsZero() {
+	applies := n.Kind == CallList || n.Audience.NamedOnly
+	if !applies || len(n.Audience.Groups) == 0 || !OrderOfCallList(r, n).IsZero() {
 		return nil
 	}
 	var members []fusion.Number
@@ -186,8 +188,8 @@ func MembersElsewhere(r kv.Source, n Notice) (foreign []Unit) {
 	return foreign
 }
 
-// ForeignMembers lists those of MembersElsewhere whom no list has: their site wasn't asked to call them, or hasn't said
-// that it does.
+// ForeignMembers lists the MembersElsewhere who are on no site's list of recipients: their site wasn't asked to call
+// them, or hasn't reported any recipients yet.
 func ForeignMembers(r kv.Source, n Notice) []Unit {
 	return slices.DeleteFunc(MembersElsewhere(r, n), func(u Unit) bool {
 		t, _ := kv.Get[SiteTally](r, SiteTallyKey(n.ID, u.Number.Site()))
@@ -200,8 +202,8 @@ func (v *View) ForeignMembers(n Notice) ([]Unit, error) {
 	return kv.Ask(v.r, func(r kv.Source) []Unit { return ForeignMembers(r, n) })
 }
 
-// WithForeignMembers completes the tally of a notice's lists by the members whom none of them has. They wait if their
-// site was asked, and are unreachable otherwise.
+// WithForeignMembers adds the ForeignMembers to a notice's tally. They count as still to be called if the notice was
+// sent to their site, and otherwise as unreachable.
 func WithForeignMembers(r kv.Source, n Notice, t Tally) Tally {
 	for _, u := range ForeignMembers(r, n) {
 		if slices.Contains(n.Below, u.Number.Site()) {
@@ -229,7 +231,7 @@ func (v *View) NoticesOf(unit fusion.Number, from Millis) ([]fusion.ID, error) {
 		site, _ := kv.Get[Site](r, table.Site.Key())
 		if !indexed || from < began {
 			kv.Scan(r, table.NoticeTime.Key(), table.NoticeTime.Key().Time(int64(from)), kv.Ascending, func(k kv.Key, _ []byte) bool {
-				older := !indexed || Millis(k[:1+u64Octets].LastU64()) < began
+				older := !indexed || Millis(k[:1+u64Octets].LastU64()) < began // the key is table, time, ID
 				if older && kv.Has(r, RecipientKey(k.LastID(), site.Number, unit)) {
 					ids = append(ids, k.LastID())
 				}

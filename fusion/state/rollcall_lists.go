@@ -8,9 +8,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// People who haven't confirmed an order can be telephoned and texted by a call list, which is a kind of Notice. This
-// file links an order to its call lists, and carries confirmations both ways. A "tick" is a confirmation on the
-// order's own list.
+// An order, such as to evacuate, is stored as a RollCall. People who haven't confirmed it can be telephoned and
+// texted by a call list, which is a kind of Notice. This file links an order to its call lists, and carries
+// confirmations both ways. A "tick" is a confirmation in the order's RollCall.
 
 // OrderCallLists returns the call lists that were started for an order, and the ID for the next one. The IDs
 // follow from the order's, so two dispatchers who act at once start the same list.
@@ -28,7 +28,7 @@ func (v *View) OrderCallLists(order fusion.ID) (lists []Notice, next fusion.ID, 
 	}
 }
 
-// MaxCallListRounds limits the call lists that are linked to one order. One lasts for up to a day.
+// MaxCallListRounds limits the call lists that are linked to one order. Each lasts for up to a day.
 const MaxCallListRounds = 16
 
 // CallListID returns the ID of an order's call list. Rounds count from 0.
@@ -103,8 +103,8 @@ func (v *View) TicksByCallLists(order RollCall) (map[fusion.Number]RollEntry, er
 	return confirmed, err
 }
 
-// NewsForCallList returns the confirmations of an order that its running call list lacks. Somebody who has
-// confirmed only the signal is still to be called, and so is a deputy who is asked to stand in.
+// NewsForCallList returns the confirmations of an order that its running call list lacks. A person who has confirmed
+// the alarm tone without getting the order's text is still to be called, and so is a deputy who is asked to stand in.
 func (v *View) NewsForCallList(order RollCall) ([]Finding, error) {
 	lists, _, err := v.OrderCallLists(order.ID)
 	if err != nil || len(lists) == 0 || lists[len(lists)-1].Ended != 0 {
@@ -118,7 +118,8 @@ func (v *View) NewsForCallList(order RollCall) ([]Finding, error) {
 	var news []Finding
 	for _, e := range order.Called {
 		signedLate := order.End != 0 && e.How != RollVoided && v.receiptOf(order.Message, e.Unit) == Signed
-		if (e.State != RollAnswered && !signedLate) || e.Net != "" {
+		confirmed, isRadioNet := e.State == RollAnswered || signedLate, e.Net != ""
+		if !confirmed || isRadioNet {
 			continue
 		}
 		if r, listed, _ := v.Recipient(list, site.Number, e.Unit); !listed || r.Confirmed.At != 0 || r.StandIn.Open {

@@ -12,9 +12,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// These are the queries for roll-calls and orders, both called "lists" here. A list is open while its people are
-// being called. An order stands while people must obey it, which may be much longer. The iterators give the newest
-// list first, and have no limit; an error is their last item.
+// Roll-calls and orders, such as to evacuate, are both stored as a RollCall, called a "list" here. A list is open
+// while its people are being called. An order stands while people must obey it, which may be much longer. The
+// iterators give the newest list first, and have no limit; an error is their last item.
 
 // OpenRollCalls visits the roll-calls and orders whose people are still being called.
 func (v *View) OpenRollCalls() iter.Seq2[RollCall, error] {
@@ -55,8 +55,8 @@ func (v *View) StandingOrdersOf(n fusion.Number, now Millis) iter.Seq2[RollCall,
 	}
 	return v.rollCallsAt(keys, func(s kv.Source, r RollCall) bool {
 		listed := slices.ContainsFunc(r.Called, func(e RollEntry) bool { return slices.Contains(own, e.Unit) })
-		if listed || !r.Stands(now) {
-			return r.Stands(now)
+		if stands := r.Stands(now); listed || !stands {
+			return stands
 		}
 		m, _ := kv.Get[Message](s, table.Message.OfID(r.Message))
 		return slices.ContainsFunc(slices.Concat(r.To(), m.To), func(to fusion.Number) bool {
@@ -88,7 +88,10 @@ func (v *View) RollCallsIn(span RollCallSpan) iter.Seq2[RollCall, error] {
 			if err == nil {
 				r, _, err = kv.Find[RollCall](v.r, k)
 			}
-			if inSpan := r.End == 0 || r.End >= span.From; inSpan && (!yield(r, err) || err != nil) {
+			if r.End != 0 && r.End < span.From { // it ended before the span
+				continue
+			}
+			if !yield(r, err) || err != nil {
 				return
 			}
 		}
@@ -162,11 +165,11 @@ func (v *View) listAt(s kv.Source, k kv.Key) (r RollCall, there bool) {
 	return r, there
 }
 
-// ListIsFull reports whether an order may have members for whom its list has no room.
+// ListIsFull reports whether an order's list has MaxOrdered entries, so that some members may be missing from it.
 func (r RollCall) ListIsFull() bool { return r.IsOrder() && len(r.Called) >= MaxOrdered }
 
-// WholeOrder returns an order with the members for whom its stored list had no room. They confirm by their
-// signature, or on a call list.
+// WholeOrder returns an order together with the members who didn't fit into its stored list. They confirm by signing
+// for the order's message, or on a call list.
 func (v *View) WholeOrder(order RollCall) (RollCall, error) {
 	if !order.ListIsFull() {
 		return order, nil
@@ -189,7 +192,7 @@ func (v *View) WholeOrder(order RollCall) (RollCall, error) {
 	return order, err
 }
 
-// closedAt returns from when on confirmations beyond the list don't count, or 0.
+// closedAt returns the time after which people who didn't fit into the list can't confirm, or 0.
 func (r RollCall) closedAt() Millis {
 	if r.UntilCalledOff {
 		return r.CalledOff
@@ -197,7 +200,7 @@ func (r RollCall) closedAt() Millis {
 	return r.End
 }
 
-// Unlisted returns entries for the people for whom an order's list had no room. Those who have signed for its
+// Unlisted returns entries for the people who didn't fit into an order's list. Those who have signed for its
 // message count as answered.
 func (r RollCall) Unlisted(s kv.Source) (entries []RollEntry) {
 	units, kept := kv.Get[[]fusion.Number](s, table.Unlisted.OfID(r.ID))
@@ -262,15 +265,17 @@ func MergedNumbers(s kv.Source, list []RollEntry) map[fusion.Number]fusion.Numbe
 	return merged
 }
 
-// FollowMerges leaves one row for each merged person, under the present number. Another site's order keeps the former
-// row too, since that site waits for it. So does a full list, whose length says that there are more people.
+// FollowMerges leaves one row for each person whose entries were merged (PeopleMerge), under the present number.
+// Another site's order keeps the former row too, since that site waits for its answer. A full list keeps both rows as
+// well, since only its length shows that people are missing from it.
 func (r *RollCall) FollowMerges(merged map[fusion.Number]fusion.Number) (changed bool) {
 	for i := len(r.Called) - 1; i >= 0; i-- {
-		former, present := r.Called[i], RollEntry{Unit: merged[r.Called[i].Unit], State: r.Called[i].State, Absent: true}
-		if present.Unit == 0 || former.Net != "" {
+		former := r.Called[i]
+		present := RollEntry{Unit: merged[former.Unit], State: former.State, Absent: true}
+		if present.Unit == 0 || former.Net != "" { // it wasn't merged, or is a radio net
 			continue
 		}
-		j := slices.IndexFunc(r.Called, present.Same)
+		j := slices.IndexFunc(r.Called, present.Same) // the row with the present number, or -1
 		switch {
 		case j < 0 && r.GivenHere():
 			r.Called[i].Unit, changed = present.Unit, true
@@ -282,7 +287,7 @@ func (r *RollCall) FollowMerges(merged map[fusion.Number]fusion.Number) (changed
 			r.Called[j].TakeAnswer(former)
 			r.Called[j].Absent = r.Called[j].Absent && former.Absent
 			r.Called, changed = slices.Delete(r.Called, i, i+1), true
-		default:
+		default: // both rows stay, and share an answer
 			changed = r.Called[j].TakeAnswer(former) || r.Called[i].TakeAnswer(r.Called[j]) || changed
 		}
 	}
@@ -305,7 +310,7 @@ func (v *View) WithoutDoubles(list []RollEntry) ([]RollEntry, error) {
 	return rows, err
 }
 
-// TakeAnswer copies another entry's answer, unless this one has its own, and the later head count.
+// TakeAnswer copies another entry's answer, unless this entry has its own. Of the two head counts it keeps the later.
 func (e *RollEntry) TakeAnswer(from RollEntry) (taken bool) {
 	e.TakeCount(from)
 	if taken = from.State == RollAnswered && e.State != RollAnswered; taken {
