@@ -169,7 +169,7 @@ type PhoneInviting struct {
 
 // Limits of invitations.
 const (
-	// MaxPhoneInvitations limits those that are valid. As many ended ones are kept.
+	// MaxPhoneInvitations limits the valid invitations. The same number of ended ones is kept.
 	MaxPhoneInvitations = 200
 	MaxPhoneUses        = 500
 	MaxPhoneInviteTime  = Millis(31 * 24 * 3600e3)

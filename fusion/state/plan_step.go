@@ -152,7 +152,7 @@ type RunStep struct {
 	Key fusion.ID `json:"-" cbor:"key,omitzero"`
 }
 
-// ID is the same at every node. The request IDs of what the step does follow from it.
+// ID returns the step's ID, which is the same at every node. The request IDs of its commands are derived from it.
 func (s RunStep) ID() fusion.ID { return s.Run.Derive("step " + s.Name()) }
 
 // Deadline is when people must have answered, or 0.

@@ -148,7 +148,7 @@ func (ch *ReportChain) ShiftBy(by, now Millis) {
 		ch.Raised += by
 	}
 	switch {
-	case ch.Times == nil:
+	case ch.Times == nil: // there are no regular reports
 	case ch.Times.Every > 0:
 		ch.Regular += by
 	case max(by, -by) > EarlyReportWindow:
@@ -162,8 +162,8 @@ type ReportMerging struct {
 	Into     fusion.ID `json:"into"`
 }
 
-// Absorb takes over what another chain owes. If only the other one was reported, its thread goes on, so that
-// the site above gets a follow-up and no second first report.
+// Absorb adds the state and the deadlines of a merged incident's chain. If only that incident was reported, its
+// thread goes on, so that the site above gets a follow-up and no second first report.
 func (ch *ReportChain) Absorb(other ReportChain) {
 	if ch.Sent == 0 {
 		ch.Thread, ch.Sent, ch.Final, ch.Raised = other.Thread, other.Sent, other.Final, other.Raised
@@ -171,8 +171,8 @@ func (ch *ReportChain) Absorb(other ReportChain) {
 	} else if other.Sent > 0 {
 		ch.Untold = ch.Untold && other.Untold
 	}
-	// The time for the first report runs from Learned (0: it doesn't), plus the clock's jumps. The earlier
-	// counts.
+	// The first report's deadline runs from Learned plus the clock's jumps (Shift), unless Learned is 0. The
+	// earlier start of the two counts.
 	if other.Learned != 0 && (ch.Learned == 0 || other.Learned+other.Shift < ch.Learned+ch.Shift) {
 		ch.Learned, ch.Shift = other.Learned, other.Shift
 	}

@@ -74,10 +74,12 @@ func (x Signoff) Outdated(r kv.Source, now Millis) bool {
 	}
 	known, there := kv.Get[Notice](r, NoticeKey(x.Object))
 	end := MillisOf(x.Notice.Warning.End())
-	if (there && known.Watched == 0) || (x.Notice.Kind.Warns() && x.At < end && end <= now) {
+	issuedAlready := there && known.Watched == 0 // a watched notice is distributed by a site below, not by us
+	expiredMeanwhile := x.Notice.Kind.Warns() && x.At < end && end <= now
+	if issuedAlready || expiredMeanwhile {
 		return true
 	}
-	// An issuer's messages may come in any order, but a dispatcher changes only the latest one.
+	// Messages from an outside Source may come in any order, but a dispatcher may replace only the latest message.
 	return x.Notice.Source == "" && slices.ContainsFunc(x.Notice.Replaces, func(id fusion.ID) bool {
 		earlier, _ := kv.Get[Notice](r, NoticeKey(id))
 		return !earlier.ReplacedBy.IsZero()
@@ -135,10 +137,10 @@ func (s *Signature) Chinese() string {
 		return ""
 	}
 	who := s.Name + "于" + time.UnixMilli(int64(s.At)).In(fusion.Beijing()).Format("2006年1月2日15时04分")
-	if s.Override {
+	if s.Override { // "Not signed off: nobody answered in time, and <name> sent it at <time>"
 		return "未经签发：无人按时答复，" + who + "先行发出" + InBrackets(s.Note)
 	}
-	return who + "签发" + InBrackets(s.Note)
+	return who + "签发" + InBrackets(s.Note) // "<name> signed it off at <time>"
 }
 
 // InBrackets puts a note into Chinese brackets. A blank one gives "".

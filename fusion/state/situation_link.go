@@ -24,8 +24,8 @@ type SituationLink struct {
 	Pictures bool `json:"pictures,omitempty"` // the screen may show live pictures
 }
 
-// MaxSituationLinks limits the valid links. As many ended ones are kept, so that a screen can say why it is
-// dark.
+// MaxSituationLinks limits the valid links. The same number of ended ones is kept, so that a screen can say why
+// it is dark.
 const MaxSituationLinks = 32
 
 // Ended returns when the link stopped being valid, or 0 if it is valid.

@@ -101,11 +101,11 @@ type SentDrawing struct {
 // maxSentVersions limits the versions of one drawing. The groups of an older one lose the drawing.
 const maxSentVersions = 4
 
-// Send notes a drawing's shape and further groups, and forgets the drawings that are gone. It reports whether a group
-// has lost the drawing to a limit.
-func (d *TAKDevice) Send(x TAKDrawing, at Millis, maxGroups int) (cut bool) {
+// Send notes in d.Sent that a drawing's new shape goes to some groups, and forgets the drawings that are gone. It
+// reports whether a group has lost the drawing because of maxSentVersions or maxGroups.
+func (d *TAKDevice) Send(x TAKDrawing, at Millis, maxGroups int) (lost bool) {
 	sent := SentDrawing{Annotation: x.Annotation(), Shape: x.Shape}
-	var others, versions []SentDrawing
+	var others, versions []SentDrawing // other drawings, and older versions of this one
 	for _, old := range d.Sent {
 		if old.Annotation != sent.Annotation {
 			if slices.Contains(d.Drawings, old.Annotation) {
@@ -114,6 +114,7 @@ func (d *TAKDevice) Send(x TAKDrawing, at Millis, maxGroups int) (cut bool) {
 			continue
 		}
 		old.To = slices.DeleteFunc(old.To, func(g GroupSince) bool { return slices.Contains(x.Groups, g.Group) })
+		// Earlier groups get the new shape too, unless the user has addressed a changed one to certain groups.
 		if !x.Addressed || reflect.DeepEqual(old.Shape, x.Shape) {
 			sent.To = append(sent.To, old.To...)
 		} else if len(old.To) > 0 {
@@ -124,11 +125,12 @@ func (d *TAKDevice) Send(x TAKDrawing, at Millis, maxGroups int) (cut bool) {
 	for _, n := range x.Groups {
 		sent.To = append(sent.To, GroupSince{Group: n, At: at})
 	}
-	cut = len(versions) >= maxSentVersions || len(sent.To) > maxGroups
-	if sent.To = sent.To[max(0, len(sent.To)-maxGroups):]; len(sent.To) > 0 || !d.Partner.IsZero() {
+	lost = len(versions) >= maxSentVersions || len(sent.To) > maxGroups
+	sent.To = sent.To[max(0, len(sent.To)-maxGroups):]
+	if len(sent.To) > 0 || !d.Partner.IsZero() { // a partner's own team sees it without a group
 		d.Sent = append(d.Sent, sent)
 	}
-	return cut
+	return lost
 }
 
 // Annotation returns the annotation's ID. It depends on the device, so no device can change another's.

@@ -245,7 +245,7 @@ const (
 	CopyErased  = "copy_erased"
 )
 
-// copyGrace lets a review read and export what a site below keeps for longer than we do.
+// copyGrace is how long retention spares a new copy, so that a review can read items that we would have deleted.
 const copyGrace = Millis(7 * 24 * 3600e3)
 
 // CopyCutOff returns the time before which a copy has something that this site no longer keeps.
@@ -270,7 +270,8 @@ func (x TimelineCopy) Expired(r kv.Source, e ExpireChange) bool {
 	return x.Came < e.Now-copyGrace && x.Begins() < CopyCutOff(r, e, x.Media)
 }
 
-// An erasure hides gathered copies at once. Retention deletes them, since they may be too many for one command.
+// Erasing a person's data hides the gathered copies at once. Retention deletes them later, since they may be too many
+// for one command.
 
 // ErasedAt returns the time of an erasure at a site or here that retention hasn't carried out yet, or 0.
 func ErasedAt(r kv.Source, site fusion.Site) Millis {
@@ -280,10 +281,13 @@ func ErasedAt(r kv.Source, site fusion.Site) Millis {
 	return max(here, there)
 }
 
-// AfterErasure returns a gathering without what was asked for up to an erasure, and whether that differs.
+// AfterErasure drops a gathering's copy or open question if it may concern the data that was erased at a time. It
+// reports whether it dropped anything.
 func (g Gathering) AfterErasure(at Millis) (Gathering, bool) {
 	hasCopy, askedBefore := len(g.Copy.Parts) > 0, g.Asked <= at
-	if (hasCopy && g.Copy.Came <= at) || (askedBefore && (hasCopy || !g.Answered)) {
+	cameBefore := hasCopy && g.Copy.Came <= at
+	mayBePackedBefore := askedBefore && (hasCopy || !g.Answered)
+	if cameBefore || mayBePackedBefore {
 		g.Copy, g.Dropped, g.Answered = TimelineCopy{}, CopyErased, g.Answered || askedBefore
 		return g, true
 	}

@@ -200,6 +200,7 @@ func (v *View) PointsBefore(from, to Millis) ([]TrackPoint, error) {
 // nextTracked returns the next higher number that has a track, or 0.
 func nextTracked(r kv.Source, after fusion.Number) (unit fusion.Number) {
 	all := table.Track.Named("p")
+	// TrackTiers is above every tier, so the scan begins behind the last point of the unit after.
 	kv.Scan(r, all, TrackTiers.Points(after), kv.Ascending, func(k kv.Key, _ []byte) bool {
 		unit = k[:len(TrackKey(0))].LastNumber()
 		return false
@@ -221,7 +222,7 @@ func lastPoint(r kv.Source, unit fusion.Number, from, to, learnedBy Millis) (las
 	return last, there
 }
 
-// TracksKeptFrom returns the time before which points are deleted, by their age or for room.
+// TracksKeptFrom returns the time before which points are deleted, by their age or because of TrackPolicy.Points.
 func (v *View) TracksKeptFrom(now Millis) (Millis, error) {
 	return kv.Ask(v.r, func(r kv.Source) Millis {
 		policy := TrackPolicyOf(r)

@@ -140,7 +140,8 @@ func (u Unit) Label() string {
 // OpenTo reports whether a unit may join the group without being a member.
 func (g Group) OpenTo(u Unit) bool { return g.Open && !u.SelfNamed }
 
-// Arrival is when a self-named person enrolled. It is also counted, so that no other site's clock matters.
+// Arrival says when a self-named person enrolled. It also has the numbers of the next event and message, so that no
+// other site's clock matters.
 type Arrival struct {
 	At          Millis          `cbor:"1,keyasint"`
 	NextEvent   uint64          `cbor:"2,keyasint"`
@@ -172,16 +173,16 @@ const (
 // who has recently written to them.
 func acquainted(r kv.Source, self, other fusion.Number) bool {
 	other = CurrentNumber(r, other)
-	own, known := []fusion.Number{self}, false
+	selfAndGroups, isTeammate := []fusion.Number{self}, false
 	for _, k := range kv.Keys(r, table.Membership.Of(self), kv.NoLimit) {
-		own = append(own, k.LastNumber())
-		known = known || kv.Has(r, MemberKey(k.LastNumber(), other))
+		selfAndGroups = append(selfAndGroups, k.LastNumber())
+		isTeammate = isTeammate || kv.Has(r, MemberKey(k.LastNumber(), other))
 	}
 	dispatches := func(u User) bool { return slices.Contains(u.Roles, fusion.Dispatcher) }
-	if known || self == other || slices.ContainsFunc(UsersOfUnit(r, other), dispatches) {
+	if isTeammate || self == other || slices.ContainsFunc(UsersOfUnit(r, other), dispatches) {
 		return true
 	}
-	return wroteRecently(r, other, own)
+	return wroteRecently(r, other, selfAndGroups)
 }
 
 func wroteRecently(r kv.Source, sender fusion.Number, to []fusion.Number) (wrote bool) {
@@ -207,7 +208,11 @@ func (v *View) MayContact(from Unit, to fusion.Number) (refusal error) {
 }
 
 func MayContact(r kv.Source, from Unit, to fusion.Number) error {
-	if from.SelfNamed && (kv.Has(r, table.Unit.Of(to)) || kv.Has(r, FormerOwnerKey(to))) && !acquainted(r, from.Number, to) {
+	if !from.SelfNamed {
+		return nil
+	}
+	isOrWasUnit := kv.Has(r, table.Unit.Of(to)) || kv.Has(r, FormerOwnerKey(to))
+	if isOrWasUnit && !acquainted(r, from.Number, to) {
 		return fusion.E(fusion.NotAllowed, "self_named",
 			"until a dispatcher vouches for you, you reach only your groups, their members and the duty room")
 	}

@@ -287,7 +287,7 @@ func (v *View) try(read func(kv.Source)) error {
 	return err
 }
 
-// one reads a record that must exist.
+// one reads a record that must exist. Like the function all, it moves lifetimes by the jumps of the clock (asShown).
 func one[T any](v *View, k kv.Key, reason, what string) (T, error) {
 	x, there, err := kv.Find[T](v.r, k)
 	if err == nil && !there {

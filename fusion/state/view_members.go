@@ -40,7 +40,7 @@ func (v *View) ReachableUnits(group, after fusion.Number, limit int) (units []Un
 	}
 	units, err = kv.Ask(v.r, func(r kv.Source) (list []Unit) {
 		kv.Scan(r, prefix, from, kv.Ascending, func(k kv.Key, _ []byte) bool {
-			if n := k.LastNumber(); !n.InBook() {
+			if n := k.LastNumber(); !n.InBook() { // InBook: only in the address book
 				if more = limit > 0 && len(list) == limit; !more {
 					list = append(list, Unit{Number: n})
 				}

@@ -18,8 +18,9 @@ type Rules interface {
 	WithRelayed(r kv.Reader, m Message) (*View, error)
 }
 
-// PleasIn returns the calls for help to this site among letters that a full disk has refused. It leaves out letters
-// that may use more of the disk's reserve than their batch as a whole, since those are tried again separately.
+// PleasIn returns the calls for help to this site among letters that were refused because the disk is full. The
+// reserve is the disk's last free space, for urgent commands. A letter that may use more of it than its whole batch
+// is left out, since it is tried again separately.
 func (v *View) PleasIn(refused RelayTaking) ([]Message, error) { return v.rules.PleasIn(v, refused) }
 
 // Claim returns what an op for a site asks of a thin link. Claims aren't stored, so a release may change them.
@@ -27,7 +28,7 @@ func (v *View) Claim(o *op.Op, to fusion.Site) (op.Claim, error) {
 	return kv.Ask(v.r, func(r kv.Source) op.Claim { return v.rules.Claim(r, o, to) })
 }
 
-// WithRelayed returns a view in which a message waits for its sites, as if it had been sent. It changes nothing.
+// WithRelayed returns a view in which a message is queued for other sites, as if it were sent. The record is unchanged.
 func (v *View) WithRelayed(m Message) (*View, error) { return v.rules.WithRelayed(v.r, m) }
 
 // ExpireDue reports whether an Expire would find anything to do, so that an idle site writes nothing.
@@ -36,7 +37,8 @@ func (v *View) ExpireDue(x ExpireChange) (bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) bool { return v.rules.ExpireDue(r, x) })
 }
 
-// ExpireBacklog counts the objects that are due, up to a limit. A kind that can't be counted counts as one.
+// ExpireBacklog counts the objects that retention is due to delete, up to a limit. A kind of object that can't be
+// counted adds one.
 func (v *View) ExpireBacklog(x ExpireChange, limit int) (int, error) {
 	x.Jumps = v.Jumps
 	return kv.Ask(v.r, func(r kv.Source) int { return v.rules.ExpireBacklog(r, x, limit) })
