@@ -17,7 +17,7 @@ import (
 // written into the person's rows in the warning's other messages, and in parallel warnings of the same hazard.
 
 // noteAnswers writes a person's answers into the message that they answer, and into the warning's latest ones. An
-// earlier message gets them too if a site above knows only that one.
+// earlier message gets them too if some site above gets the evidence of no other message that has them.
 func noteAnswers(c *apply.Change, x state.Answering) error {
 	n, err := FindNotice(c, x.Notice)
 	if err := cmp.Or(err, x.Said.Check(), state.CheckName("means", string(x.Means))); err != nil {
@@ -89,7 +89,7 @@ func answerParallelWarnings(c *apply.Change, n state.Notice, unit fusion.Number,
 }
 
 // parallelWarnings lists the other open warnings of n's hazard, such as the weather office's beside the county's.
-// It reads only the notices whose ID passes test.
+// It reads only the notices whose ID passes test, and leaves out those that a site below distributes (Watched).
 func parallelWarnings(c *apply.Change, n state.Notice, test func(fusion.ID) bool) (list []state.Notice) {
 	hazard := n.Part(0).HazardName()
 	if hazard == "" {
@@ -141,7 +141,7 @@ func endNeedForHelp(c *apply.Change, cleared state.Alert) {
 			continue
 		}
 		for _, other := range state.OpenAlerts(c) {
-			if other.PersonInNeed() == unit {
+			if other.PersonInNeed() == unit { // the person has another open alert
 				return
 			}
 		}

@@ -15,7 +15,7 @@ import (
 // An arrival is a warning from an outside source that is set aside instead of distributed. It is folded (old, or
 // for another area), shown (its source is for information only), held (a dispatcher must decide), or closed.
 
-// addArrival sets a warning aside. The same one again can only move on to a later state.
+// addArrival sets a warning aside. If the same warning comes again, its arrival can only move to a later state.
 func addArrival(c *apply.Change, a state.WarningArrival) error {
 	if a.Warning == nil || !a.State.After("") {
 		return refuse.Bad("bad_notice", "a received warning needs its message and a state")
@@ -38,7 +38,7 @@ func addArrival(c *apply.Change, a state.WarningArrival) error {
 	}
 	saveArrival(c, a)
 	if a.State == state.ArrivalHeld {
-		logArrival(c, a, "收到预警，尚未发出，待值班员处理")
+		logArrival(c, a, "收到预警，尚未发出，待值班员处理") // "received, not sent, waits for the duty officer"
 	}
 	return nil
 }
@@ -79,9 +79,9 @@ func releaseArrival(c *apply.Change, x state.ArrivalRelease) error {
 func closeArrival(c *apply.Change, x state.ArrivalClosing) error {
 	a, err := arrival(c, x.ID)
 	words := map[state.ArrivalReason]string{
-		state.ArrivalDismissed: "收到的预警不予转发",
-		state.ArrivalReplaced:  "待处理的预警已被发布单位更新或解除",
-		state.ArrivalDuplicate: "待处理的预警再次收到，已经发出",
+		state.ArrivalDismissed: "收到的预警不予转发",         // "not passed on"
+		state.ArrivalReplaced:  "待处理的预警已被发布单位更新或解除", // "updated or lifted by its issuer"
+		state.ArrivalDuplicate: "待处理的预警再次收到，已经发出",   // "received again, and sent"
 	}[x.Why]
 	switch {
 	case err != nil:

@@ -15,7 +15,7 @@ import (
 // This file keeps a recipient's attempts, which are texts and calls. A node claims an attempt in the record before
 // it makes it, so two nodes never make the same one.
 
-const maxAttempts = 8 // that a recipient keeps
+const maxAttempts = 8 // stored for each recipient
 
 // claimAttempts gives a node those of the attempts it asks for that are still needed. A person gets one call at a
 // time, across all notices, and at most x.Lines calls are under way.
@@ -37,7 +37,8 @@ func claimAttempts(c *apply.Change, x state.Claims) error {
 		// Skip a claim that is needless, or that another node's attempt has overtaken.
 		last := old.Last(x.Means)
 		overtaken := last.UnderWay() || last.ID != claim.After
-		if !there || old.Unit != claim.Unit || old.Settled() || overtaken || claim.Attempt.IsZero() {
+		needless := !there || old.Unit != claim.Unit || old.Settled()
+		if needless || overtaken || claim.Attempt.IsZero() {
 			continue
 		}
 		if x.Means == state.ByCall {
@@ -102,7 +103,7 @@ func endAttempt(r *state.Recipient, f state.Finding, at state.Millis) bool {
 			state.RecordProof(proof, &r.Delivered, &r.Sent)
 		}
 	case state.AttemptConfirmed:
-		if a.Reason != state.NoSpeech || r.Reached() { // nobody can confirm what they were never told
+		if a.Reason != state.NoSpeech || r.Reached() { // a call without speech confirms only a text that has arrived
 			heardRequestToStandIn := a.StandIn && a.Reason != state.NoSpeech
 			r.Confirm(proof, heardRequestToStandIn)
 		}
@@ -118,9 +119,9 @@ func releaseCall(c *apply.Change, unit fusion.Number, attempt fusion.ID) {
 	}
 }
 
-// renumber makes the open notices try a person again after their telephone numbers have changed. A number
+// retryNewNumbers makes the open notices try a person again after their telephone numbers have changed. A number
 // that was removed may have been a stranger's, so a reply, or a delivery by text or call, no longer counts.
-func renumber(c *apply.Change, unit fusion.Number, numberRemoved bool) {
+func retryNewNumbers(c *apply.Change, unit fusion.Number, numberRemoved bool) {
 	ls := openLists{change: c}
 	for _, k := range kv.Keys(c, table.Notice.Named(table.OpenNoticeTag), kv.NoLimit) {
 		if !kv.Has(c, state.RecipientKey(k.LastID(), c.Self().Number, unit)) {
@@ -130,8 +131,7 @@ func renumber(c *apply.Change, unit fusion.Number, numberRemoved bool) {
 		// A cancellation or an expiry stays delivered: sending an old all-clear again would only confuse.
 		takeBack := numberRemoved && (l.notice.Kind.Warns() || l.notice.Kind == state.CallList)
 		if takeBack {
-			// Earlier messages of the warning count too: a reply to one spares the person confirming this
-			// one.
+			// A reply to an earlier message is dropped too, since it spares the person confirming this one.
 			neverStop := func(fusion.ID) bool { return false }
 			for _, n := range append(predecessors(c, l.notice, neverStop), l.notice) {
 				ls.dropReply(n, unit)
@@ -142,7 +142,7 @@ func renumber(c *apply.Change, unit fusion.Number, numberRemoved bool) {
 	ls.close()
 }
 
-// tryAnew gives a recipient all tries again, unless they are settled.
+// tryAnew gives a recipient the full number of texts and calls again, unless nothing is left to do for them.
 func (l *recipientList) tryAnew(unit fusion.Number, dropDelivery bool) {
 	old, _ := l.get(unit)
 	r := old

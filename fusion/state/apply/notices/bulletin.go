@@ -25,7 +25,9 @@ func sendBulletin(c *apply.Change, b state.Bulletin) error {
 	if err := checkBulletin(b); err != nil || to == 0 {
 		return err
 	}
-	if c.IsHandedIn() && !c.IsProvisional() { // the parent has heard both sides of a parted site, so a new one is due
+	// A node that was without a quorum hands this bulletin in. The parent may have got bulletins from both that node
+	// and the majority, so we make a new bulletin due instead of sending this one.
+	if c.IsHandedIn() && !c.IsProvisional() {
 		c.Save(state.SentBulletinKey(), state.SentBulletin{})
 		return nil
 	}
@@ -39,16 +41,19 @@ func sendBulletin(c *apply.Change, b state.Bulletin) error {
 // before that news; queries check it.
 func takeBulletin(c *apply.Change, b state.Bulletin, o *op.Op, seq uint64) error {
 	old, _ := kv.Get[state.SiteBulletin](c, state.SiteBulletinsKey().Site(o.Origin))
-	sender, place, isLater := c.PeerOf(o.Origin), state.Described{Incarnation: o.Incarnation, Seq: seq}, c.IsLaterOp(o,
-		seq, old.Op)
-	if c.IsProvisionalSender(o.Incarnation) { // it has no place in its site's stream, whose next bulletin replaces it
-		place, isLater = state.Described{Incarnation: sender.Incarnation}, state.Millis(o.At) >= old.At
+	sender := c.PeerOf(o.Origin)
+	source, isLater := state.Described{Incarnation: o.Incarnation, Seq: seq}, c.IsLaterOp(o, seq, old.Op)
+	// The op of a node without a quorum has no number in its site's sequence, so its time decides. The site's next
+	// regular bulletin replaces it.
+	if c.IsProvisionalSender(o.Incarnation) {
+		source, isLater = state.Described{Incarnation: sender.Incarnation}, state.Millis(o.At) >= old.At
 	}
 	if err := checkBulletin(b); err != nil || !isLater || !state.IsDate(state.Millis(o.At)) {
 		return err
 	}
-	x := state.SiteBulletin{Site: o.Origin, Name: sender.Name, At: state.Millis(o.At), InForce: b, Op: place}
+	x := state.SiteBulletin{Site: o.Origin, Name: sender.Name, At: state.Millis(o.At), InForce: b, Op: source}
 	for _, item := range old.InForce.Items {
+		// An item has ended if a complete bulletin lacks it.
 		if b.More == 0 && !slices.ContainsFunc(b.Items, item.GoesOnAs) {
 			item.Ends = x.At
 			x.Ended = append(x.Ended, item)

@@ -18,8 +18,8 @@ import (
 // asked to call them. It keeps a list under the same ID, and sends its evidence back as for a warning. Notice.Below
 // lists the sites that were asked, wherever they are in the tree.
 
-// askSitesToCall sends a new call list to the sites of its members. A site of release 0.4 would keep it unread, and
-// ring its people after its upgrade.
+// askSitesToCall sends a new call list to the sites of its members. Sites of release 0.4 are left out: they would
+// keep the op unread, and ring their people only after their upgrade.
 func askSitesToCall(c *apply.Change, n *state.Notice) {
 	if n.Kind != state.CallList || len(n.Audience.Groups) == 0 || !state.IsUpgraded(c) {
 		return
@@ -67,15 +67,15 @@ func sendCallList(c *apply.Change, n state.Notice, to fusion.Site, units []fusio
 	c.Send(ledger.Letter{Op: o, About: about, Stays: true}, x, []fusion.Site{to})
 }
 
-// takeCallList begins or ends the calls that another site has asked for. A request that is overtaken by its end
-// finds the list ended.
+// takeCallList begins or ends the calls that another site has asked for. If the end arrives before the request, the
+// list is stored as ended, so that the request starts no calls.
 func takeCallList(c *apply.Change, n, old state.Notice, x state.CallRequest, from fusion.Site) error {
 	isValid := n.Kind == state.CallList && !n.ID.IsZero() && len(x.Units) <= state.MaxNamed
 	if !isValid || (x.Ended != "" && !x.Ended.Valid()) {
 		return refuse.Bad("bad_notice", "only a call list of up to %d people asks for calls", state.MaxNamed)
 	}
-	isItsOwn := old.Watched == from || (len(old.Above) > 0 && old.Above[0] == from)
-	if !old.ID.IsZero() && (old.Kind != state.CallList || !isItsOwn) {
+	isSendersList := old.Watched == from || (len(old.Above) > 0 && old.Above[0] == from)
+	if !old.ID.IsZero() && (old.Kind != state.CallList || !isSendersList) {
 		return fusion.E(fusion.NotAllowed, "not_its_own", "call list %s isn't that of site %d", n.ID, from)
 	}
 	switch {
@@ -85,16 +85,16 @@ func takeCallList(c *apply.Change, n, old state.Notice, x state.CallRequest, fro
 	case x.Ended != "":
 		StopNotices(c, []fusion.ID{n.ID})
 	default:
-		mayNot := func(unit fusion.Number) bool { return !mayHaveCalled(c, from, unit) }
+		mayNot := func(unit fusion.Number) bool { return !mayAskToCall(c, from, unit) }
 		n.Audience = state.Audience{Units: slices.DeleteFunc(x.Units, mayNot), NamedOnly: true}
 		takeFromAbove(c, n, old, from)
 	}
 	return nil
 }
 
-// mayHaveCalled reports whether a site may have one of our people called. It may if it can warn them, or give them an
-// order.
-func mayHaveCalled(c *apply.Change, by fusion.Site, unit fusion.Number) bool {
+// mayAskToCall reports whether a site may ask us to call one of our people. It may if it is above us, or owns or
+// shares one of the person's groups: it can then warn the person, or give them an order.
+func mayAskToCall(c *apply.Change, by fusion.Site, unit fusion.Number) bool {
 	if !kv.Has(c, table.Unit.Of(unit)) || !warnsHere(c, unit) {
 		return false
 	}

@@ -15,9 +15,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// This file brings sites up to date that have missed warnings, because they are new, have moved in the tree, or
-// were cut out. Such a site gets the warnings in force, and the updates and cancellations of those that it still
-// holds. Notice.Below lists the sites that a notice was sent down to, and Notice.Above those that get its evidence.
+// This file updates sites that have missed warnings, because they are new, have moved in the tree, or were revoked
+// ("cut out") for a time. Such a site gets the warnings in force, and the later messages of the warnings it holds.
+// Notice.Below lists the sites that a notice was sent down to, and Notice.Above those that get its evidence.
 
 // warnEnrolled brings a site up to date that was just enrolled. cut is when it was cut out before, or 0.
 func warnEnrolled(c *apply.Change, s fusion.Site, cut state.Millis) {
@@ -42,14 +42,14 @@ func warnNewcomers(c *apply.Change, enrolled fusion.Site) {
 		case len(lacking) == 0:
 		case c.Roomy(): // the command has used less than half of its write limit
 			sendLate(c, n, lacking)
-		case c.Written()+len(lacking) < kv.MaxWrites*3/4: // a site's name takes far less room than a warning
+		case c.Written()+len(lacking) < kv.MaxWrites*3/4: // marking a site takes far less than sending a warning
 			markSitesUnreached(c, n, lacking)
 		}
 	}
 }
 
 // warningsForSitesBelow lists the warnings in force that this site passes on. The most severe come first, since
-// one command may have no room for all.
+// the command may reach its write limit before all are sent.
 func warningsForSitesBelow(c *apply.Change) (list []state.Notice) {
 	for _, k := range kv.Keys(c, table.Notice.Named(table.OpenNoticeTag), kv.NoLimit) {
 		n, _ := kv.Get[state.Notice](c, state.NoticeKey(k.LastID()))
@@ -73,7 +73,7 @@ func sendLate(c *apply.Change, n state.Notice, to []fusion.Site) {
 	sendAsFlash(c, n, to)
 	SaveNotice(c, n)
 	l := openList(c, n)
-	l.progress.Changes++ // so that the sites above learn of them
+	l.progress.Changes++ // so that the sites above learn of the added sites
 	l.close()
 }
 
@@ -81,14 +81,14 @@ func sendLate(c *apply.Change, n state.Notice, to []fusion.Site) {
 func markSitesUnreached(c *apply.Change, n state.Notice, sites []fusion.Site) {
 	l := openList(c, n)
 	for _, s := range sites {
-		l.takeSilent(state.SentSite{Site: s, Name: c.PeerOf(s).Name})
+		l.addSilentSite(state.SentSite{Site: s, Name: c.PeerOf(s).Name})
 	}
 	l.close()
 }
 
 // Missed changes are the updates and cancellations that a site missed while it was cut out. They are sent
 // before the warnings in force, or an older release would announce an old all-clear after a new warning.
-// These limits keep most of the command's room for those warnings.
+// These limits keep most of the command's write limit for the warnings in force.
 const (
 	maxMissedOctets = 48 << 10
 	maxLateOctets   = 96 << 10 // together with the flash warnings in force, which are written several times
@@ -113,14 +113,14 @@ func inForceAt(n state.Notice, p state.Peer) bool {
 	return n.Open() && n.Kind.Warns() && !n.Audience.NamedOnly && n.Warning.Touches(state.DivisionOf(p.Code))
 }
 
-// forReturningSite returns n with references back to the last message that a site has answered, so that n replaces
-// that message there.
+// forReturningSite returns n with references back to the last message that a site is known to have, so that n
+// replaces that message there.
 func forReturningSite(c *apply.Change, n state.Notice, s fusion.Site) state.Notice {
-	return referringBack(c, n, func(id fusion.ID) bool { return hasAnswered(c, s, id) })
+	return referringBack(c, n, func(id fusion.ID) bool { return siteHasNotice(c, s, id) })
 }
 
-// sendMissedChanges sends a site that is enrolled again what has become of the warnings that it got before its cut.
-// Only the last message of each goes, so that nobody is warned by an update that is over.
+// sendMissedChanges sends a site that is enrolled again the later messages of the warnings that it got before it was
+// revoked, at the time cut. Only each warning's last message is sent, so that no outdated update warns anybody.
 func sendMissedChanges(c *apply.Change, s fusion.Site, cut state.Millis) {
 	if cut == 0 {
 		return
@@ -138,10 +138,10 @@ func sendMissedChanges(c *apply.Change, s fusion.Site, cut state.Millis) {
 		mayHold[n.ID] = follows || (n.At <= cut && unexpired(c, n))
 		// A missed message takes the place of the missed ones that it replaces.
 		missed = slices.DeleteFunc(missed, func(old state.Notice) bool {
-			return slices.Contains(n.Replaces, old.ID) && !hasAnswered(c, s, n.ID)
+			return slices.Contains(n.Replaces, old.ID) && !siteHasNotice(c, s, n.ID)
 		})
 		// warnNewcomers sends the messages that are still in force.
-		if follows && !inForceAt(n, peer) && !hasAnswered(c, s, n.ID) {
+		if follows && !inForceAt(n, peer) && !siteHasNotice(c, s, n.ID) {
 			missed = append(missed, n)
 		}
 		return true
@@ -157,7 +157,9 @@ func sendMissedChanges(c *apply.Change, s fusion.Site, cut state.Millis) {
 	}
 }
 
-func hasAnswered(c *apply.Change, s fusion.Site, notice fusion.ID) bool {
+// siteHasNotice reports whether a site has shown that it has a notice: by a tally, or by a receipt for the flash
+// message that older releases get (see previous_flash.go).
+func siteHasNotice(c *apply.Change, s fusion.Site, notice fusion.ID) bool {
 	flash, _ := kv.Get[apply.NoticeFlash](c, apply.FlashKey(notice, s))
 	return flash.Receipt != 0 || kv.Has(c, state.SiteTallyKey(notice, s))
 }
@@ -237,8 +239,8 @@ func reportReplacedTo(c *apply.Change, n state.Notice, above fusion.Site) {
 	}
 }
 
-// changesItsOwn reports whether a message only updates or lifts warnings that a site sent while it was above us.
-func changesItsOwn(c *apply.Change, n state.Notice, from fusion.Site) (own bool) {
+// changesSendersWarnings reports whether n only updates or lifts warnings that its sender sent while it was above us.
+func changesSendersWarnings(c *apply.Change, n state.Notice, from fusion.Site) (own bool) {
 	if n.Warning.Kind == warning.Alert || !state.TreeOf(c).Members.Has(from) {
 		return false
 	}
@@ -254,16 +256,18 @@ func changesItsOwn(c *apply.Change, n state.Notice, from fusion.Site) (own bool)
 	return own
 }
 
-// wasSentBeforeMove lets a site that is no longer below us answer a notice of ours.
-func wasSentBeforeMove(c *apply.Change, notice fusion.ID, s fusion.Site) bool {
+// wasSentNotice reports whether a site that isn't below us may report evidence, because we sent it the notice.
+// The site has moved in the tree since, or was asked to call its members of a call list.
+func wasSentNotice(c *apply.Change, notice fusion.ID, s fusion.Site) bool {
 	n, _ := kv.Get[state.Notice](c, state.NoticeKey(notice))
 	return (n.Kind == state.CallList || state.TreeOf(c).Members.Has(s)) && slices.Contains(n.Below, s)
 }
 
-// nameSitesOutside counts the sites as not reached that lie in our division and in our own warning's area, but not below
-// us. A township that has moved to its city takes no warnings from its county.
+// nameSitesOutside marks a site as not reached if it lies in our division and in our own warning's area, but isn't
+// below us. For example, a township whose parent has become the city accepts no warnings from its county.
 func nameSitesOutside(c *apply.Change, n state.Notice) {
-	if len(n.Above) > 0 || n.Watched != 0 || !n.Open() || !n.Kind.Warns() || n.Audience.NamedOnly {
+	beganHere := len(n.Above) == 0 && n.Watched == 0
+	if !beganHere || !n.Open() || !n.Kind.Warns() || n.Audience.NamedOnly {
 		return
 	}
 	sites, err := c.View().TreeSites()
@@ -273,7 +277,7 @@ func nameSitesOutside(c *apply.Change, n state.Notice) {
 	for _, e := range sites {
 		d := state.DivisionOf(e.Code)
 		if d != ours && ours.Contains(d) && !t.Within(e.Site, self) && n.Warning.Touches(d) {
-			l.takeSilent(state.SentSite{Site: e.Site, Name: e.Name})
+			l.addSilentSite(state.SentSite{Site: e.Site, Name: e.Name})
 		}
 	}
 	l.close()

@@ -68,5 +68,5 @@ func checkNamed(c *apply.Change, a state.Audience) error {
 	return nil
 }
 
-// warnsHere reports whether a unit gets its notices from this site.
+// warnsHere reports whether a unit gets its notices from this site. table.Copy marks the units of other sites.
 func warnsHere(c *apply.Change, n fusion.Number) bool { return !kv.Has(c, table.Copy.Of(n)) }

@@ -22,7 +22,7 @@ func setRoster(c *apply.Change, x state.DutyRoster) error {
 	}
 	c.Target = x.Name
 	old, there := kv.Get[state.DutyRoster](c, state.RosterKey(x.Name))
-	before := old.Units() // they may have been deleted since
+	before := old.Units() // these aren't checked again, since some of them may have been deleted
 	added := slices.DeleteFunc(x.Units(), func(n fusion.Number) bool { return slices.Contains(before, n) })
 	err := cmp.Or(c.CheckRevision(there, old.Revision, x.Revision, "roster"), checkNamed(c, state.Audience{Units: added}))
 	if err != nil {
@@ -45,7 +45,7 @@ func setRoster(c *apply.Change, x state.DutyRoster) error {
 // reviseRosters raises and returns the one revision that all rosters and absences share.
 func reviseRosters(c *apply.Change) uint64 {
 	revision, _ := kv.Get[uint64](c, state.RosterRevisionKey())
-	revision = max(revision+1, uint64(c.At())) // it also grows after a restore
+	revision = max(revision+1, uint64(c.At())) // the time keeps it growing after a restore from a backup
 	c.Save(state.RosterRevisionKey(), revision)
 	return revision
 }

@@ -33,8 +33,8 @@ type evidenceOp struct {
 	Names []state.DivisionName `cbor:"60,keyasint,omitempty"` // of the Recipients' divisions
 }
 
-// reportEvidence sends the next changes of a notice's list to the sites above. If this command may
-// write no more (Roomy), the notice stays marked as unreported.
+// reportEvidence sends the next changes of a notice's list to the sites above. If the write limit leaves some
+// changes unsent, the notice stays marked as unreported.
 func reportEvidence(c *apply.Change, k state.IDKey) error {
 	c.Delete(unreportedKey(k.ID))
 	n, there := kv.Get[state.Notice](c, state.NoticeKey(k.ID))
@@ -101,7 +101,7 @@ func sendRecipients(c *apply.Change, n state.Notice, u state.Uplink, last uint64
 		x := evidenceOp{Notice: n.ID}
 		for _, r := range changed {
 			state.SetIf(&r.Answers, state.Answers{}, !readsAnswers)
-			if levelOfRecipient(r) == level {
+			if precedenceOfRow(r) == level {
 				x.Recipients = append(x.Recipients, forSitesAbove(r))
 			}
 		}
@@ -117,9 +117,9 @@ func sendRecipients(c *apply.Change, n state.Notice, u state.Uplink, last uint64
 	return last
 }
 
-// levelOfRecipient returns the precedence of a recipient's row. People who need help get an op of their own, since
+// precedenceOfRow returns the precedence of a recipient's row. People who need help get an op of their own, since
 // only their rows cross a thin link.
-func levelOfRecipient(r state.Recipient) fusion.Precedence {
+func precedenceOfRow(r state.Recipient) fusion.Precedence {
 	switch {
 	case r.Answers.Help.Yes():
 		return fusion.Flash
@@ -131,7 +131,7 @@ func levelOfRecipient(r state.Recipient) fusion.Precedence {
 
 // takeEvidence applies evidence from a site below. It may speak for itself and for the sites below it.
 func takeEvidence(c *apply.Change, x evidenceOp, o *op.Op, _ uint64) error {
-	if !slices.Contains(state.SitesAbove(c, o.Origin), c.Self().Number) && !wasSentBeforeMove(c, x.Notice, o.Origin) {
+	if !slices.Contains(state.SitesAbove(c, o.Origin), c.Self().Number) && !wasSentNotice(c, x.Notice, o.Origin) {
 		return fusion.E(fusion.NotAllowed, "not_below", "site %d isn't below this one", o.Origin)
 	}
 	if len(x.Recipients) > state.MaxReported || len(x.Sites) > int(fusion.MaxSite) {
@@ -151,8 +151,9 @@ func takeEvidence(c *apply.Change, x evidenceOp, o *op.Op, _ uint64) error {
 		if !t.Cause.Valid() {
 			t.Cause = ""
 		}
-		namesCutOut := t.Version == 0 && c.CutOutSites().Has(t.Site) // its people still need the warning
-		if (namesCutOut || speaksFor(t.Site)) && err == nil {
+		// The sender may also name a revoked site as silent (version 0), since its people still need the warning.
+		namesRevokedSite := t.Version == 0 && c.CutOutSites().Has(t.Site)
+		if (namesRevokedSite || speaksFor(t.Site)) && err == nil {
 			err = l.takeTally(t)
 		}
 	}
@@ -187,14 +188,14 @@ func (l *recipientList) takeTally(t state.SiteTally) error {
 	}
 	t.Tally = withoutObstacles(t.Tally) // unreachable people are counted here, from the recipients that arrive
 	if t.Version == 0 {                 // no real tally: the site was sent the notice, and hasn't said that it has it
-		l.takeSilent(state.SentSite{Site: t.Site, Name: t.Name})
+		l.addSilentSite(state.SentSite{Site: t.Site, Name: t.Name})
 	}
 	k := state.SiteTallyKey(l.notice.ID, t.Site)
 	old, there := kv.Get[state.SiteTally](l.change, k)
-	// An older site in between passes the same tally on without its cause.
+	// A site of an older release on the way may have passed the same tally on without its cause.
 	addsCause := there && t.Version == old.Version && old.Cause == "" && t.Cause != ""
 	if (t.Version > old.Version && !l.erasesEvidence(old, t)) || addsCause {
-		if there && t.Came != old.Came && l.mayHaveNewServer(t.Site) {
+		if there && t.Came != old.Came && l.mayHaveNewServer(t.Site) { // the site's new server has got the notice anew
 			l.dropFormerList(t)
 		}
 		l.change.Save(k, t)
@@ -211,7 +212,7 @@ func (l *recipientList) takeRecipient(r state.Recipient) error {
 		return err
 	}
 	old, there := kv.Get[state.Recipient](l.change, state.RecipientKey(l.notice.ID, r.Site, r.Unit))
-	// A row lacks answers if an older site has passed it on, or if its own site was restored.
+	// A row lacks answers if a site of an older release has passed it on, or if its own site was restored.
 	sameName := there && old.Name == r.Name
 	if r.Version > old.Version {
 		state.SetIf(&r.Answers, r.Answers.With(old.Answers), sameName)
@@ -236,8 +237,8 @@ func evidenceAgain(c *apply.Change, n state.Notice, dest fusion.Site) {
 	l.close()
 }
 
-// claim says how evidence crosses a thin link: rows with a call for help as such, tallies as a sum, and other rows
-// not at all.
+// claim gives evidence its class on a thin link. Rows of people who need help cross as Help, and tallies as Sum. All
+// other rows wait for a fast link.
 func (x evidenceOp) claim(o apply.Crossing) op.Claim {
 	switch {
 	case slices.ContainsFunc(x.Recipients, func(r state.Recipient) bool { return r.Answers.Help.Yes() }):
@@ -249,7 +250,8 @@ func (x evidenceOp) claim(o apply.Crossing) op.Claim {
 	case len(x.Recipients) > 0:
 		return op.Claim{Class: op.Later}
 	}
-	// The precedence rises with the first overdue person, who thus doesn't wait for the sum's pause.
+	// Sums of one subject are sent with pauses. The precedence rises with the first overdue person, and is part of
+	// the subject, so that this news doesn't wait.
 	return op.Claim{Class: op.Sum, Subject: fmt.Sprint(evidenceRef(x.Notice), o.Origin, o.Precedence)}
 }
 

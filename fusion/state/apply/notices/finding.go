@@ -52,7 +52,7 @@ func (l *recipientList) note(f state.Finding) (unconfirmed bool) {
 	if r.Confirmed.At > old.Confirmed.At {
 		l.signStepMessages(r.Unit)
 	}
-	// When the list is closed, the pages of l.deputies and l.concerned are told.
+	// When the list is closed, the clients of the people in l.deputies and l.concerned get an event.
 	if r.StandIn != old.StandIn {
 		l.deputies = append(l.deputies, r.Unit)
 	}
@@ -91,8 +91,8 @@ func (l *recipientList) apply(r *state.Recipient, f state.Finding) bool {
 	case state.FoundRelieved:
 		return state.SetIf(&r.StandIn.Open, false, r.StandIn.Open)
 	case state.FoundObstacle:
-		return state.SetIf(&r.Unreachable, state.Obstacle(f.Reason), !r.Reached() &&
-			r.Unreachable != state.Obstacle(f.Reason))
+		obstacle := state.Obstacle(f.Reason)
+		return state.SetIf(&r.Unreachable, obstacle, !r.Reached() && r.Unreachable != obstacle)
 	case state.FoundEnded:
 		if ended := endAttempt(r, f, at); !ended {
 			return false

@@ -36,7 +36,8 @@ func addNotice(c *apply.Change, x state.Notice) error {
 	if err := checkNamed(c, n.Audience); err != nil {
 		return err
 	}
-	if order := state.OrderOf(c, n); order.CalledOff != 0 && state.IsUpgraded(c) { // the call-off has just come
+	// An order's call-off may overtake the call list that was proposed for the order.
+	if order := state.OrderOf(c, n); order.CalledOff != 0 && state.IsUpgraded(c) {
 		return refuse.Conflict("roll_call_over", "the order is called off")
 	}
 	old, there := kv.Get[state.Notice](c, state.NoticeKey(n.ID))
@@ -74,7 +75,7 @@ func BeginNotice(c *apply.Change, n, old state.Notice) {
 	followEscalated(c, n, earlier) // tells the parent site, if it watches an earlier message
 }
 
-// endNotice ends a notice at this site. A warning that expires leaves a notice that tells its recipients so.
+// endNotice ends a notice at this site. When a warning expires, a new notice tells its recipients so.
 func endNotice(c *apply.Change, x state.NoticeEnding) error {
 	c.Target = x.ID.String()
 	n, err := FindNotice(c, x.ID)
@@ -110,7 +111,8 @@ func closeNotice(c *apply.Change, n state.Notice) {
 	}
 }
 
-// warnedAnybody reports whether a warning had recipients here. An update that only ends it has none of its own.
+// warnedAnybody reports whether a warning had recipients here. An update that only ends the warning has no
+// recipients of its own, so the messages that it replaces count.
 func warnedAnybody(c *apply.Change, n state.Notice) bool {
 	ids := []fusion.ID{n.ID}
 	if n.Warning != nil && n.Warning.OnlyEnds() && state.IsUpgraded(c) {

@@ -34,7 +34,7 @@ func localChanges(c *apply.Change, cancel warning.Warning) (ids []fusion.ID) {
 				seen[id] = true
 				queue = append(queue, other)
 			case byIssuer || !isLocalChange(other) || other.Status != w.Status: // no local change of this warning
-			case other.Replaces(w) || referToSame(other, w, cancel.ID.Sender):
+			case other.Replaces(w) || referToSame(other, w, cancel.ID.Sender): // a local change
 				seen[id] = true
 				queue = append(queue, other)
 				ids = append(ids, id)

@@ -13,7 +13,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// This file reads, stores and deletes notices. A notice is "open" until it is replaced, expires or is stopped.
+// This file reads, stores and deletes notices. A notice is one message of a warning, or a call list. It is "open"
+// until it is replaced, expires or is stopped.
 
 func FindNotice(c *apply.Change, id fusion.ID) (state.Notice, error) {
 	n, there := kv.Get[state.Notice](c, state.NoticeKey(id))

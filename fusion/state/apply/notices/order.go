@@ -13,15 +13,20 @@ import (
 
 // This file joins call lists to orders and to the messages of plans. A call list brings such a text by telephone to
 // people who have no client connected. If they confirm the call, that counts as signing for the message.
+// An order, such as one to evacuate, is stored as a RollCall. A call-off withdraws it.
 
 // stopCallLists ends the calls for an order that is called off.
 func stopCallLists(c *apply.Change, r state.RollCall) {
 	for _, k := range kv.Keys(c, table.Notice.Named(table.OpenNoticeTag), kv.NoLimit) {
-		switch n, _ := kv.Get[state.Notice](c, state.NoticeKey(k.LastID())); {
-		case !c.Roomy():
+		n, _ := kv.Get[state.Notice](c, state.NoticeKey(k.LastID()))
+		if !c.Roomy() {
+			continue
+		}
+		switch {
 		case state.OrderOfCallList(c, n) == r.ID:
 			StopNotices(c, []fusion.ID{n.ID})
-		case n.Kind == state.WarningCancelled || n.Kind == state.WarningExpired: // its readers were told that the order stands
+		case n.Kind == state.WarningCancelled || n.Kind == state.WarningExpired:
+			// An all-clear is shown with the remark that the order still stands, so clients must load it again.
 			c.Emit("own_notice", n.ID.String(), state.Concerned{Notice: n.ID})
 		}
 	}

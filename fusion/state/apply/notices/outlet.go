@@ -30,7 +30,7 @@ func stepOutlet(c *apply.Change, x state.OutletStep) error {
 		return refuse.Bad("bad_outlet", "an attempt has an ID, goes to an outlet or a group, and has a known outcome")
 	}
 	k := outletKey(n.ID, a.Means, a.Via)
-	o, _ := kv.Get[state.NoticeOutlet](c, k)
+	o, _ := kv.Get[state.NoticeOutlet](c, k) // has the latest attempt at this outlet
 	refusedLater := o.Outcome == state.AttemptSent && a.Outcome == state.AttemptFailed
 	switch {
 	case a.UnderWay() && (!n.Open() || o.UnderWay() || o.ID != x.After):
@@ -44,7 +44,8 @@ func stepOutlet(c *apply.Change, x state.OutletStep) error {
 	case o.ID == a.ID && (o.UnderWay() || o.Outcome == state.AttemptInterrupted || refusedLater):
 		o.Ended, o.Outcome, o.Detail, o.Reason = c.At(), a.Outcome, a.Detail, a.Reason
 	}
-	for _, ref := range x.References { // also of an attempt that was given up: its broadcast must be cancelled too
+	// References are kept even from an attempt that was given up, since its broadcast must be cancelled too.
+	for _, ref := range x.References {
 		if len(ref) <= state.MaxIdentifier && len(o.References) < state.MaxOutletReferences &&
 			!slices.Contains(o.References, ref) {
 			o.References = append(o.References, ref)

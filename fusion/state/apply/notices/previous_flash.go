@@ -18,7 +18,7 @@ import (
 // A site with an old release can't show warnings. This file sends it each warning as an ordinary message of flash
 // precedence, in a group that is made for the purpose.
 
-// flashRoute is the sender and the group of these messages, for at most flashSharers sites. Those accept a
+// flashRoute is the sender and the group of these messages, for at most flashSharers sites. Old sites accept a
 // message only from a known unit, and show it to all dispatchers only in a shared group. The group exists
 // here too, so that answers are seen.
 type flashRoute struct {
@@ -83,7 +83,7 @@ func openFlashRoute(c *apply.Change, i int) (flashRoute, error) {
 	return route, err
 }
 
-// shareFlashGroup shares a group with as many of the sites as it has room for, and returns those that share it.
+// shareFlashGroup shares a group with the sites, up to flashSharers in all, and returns those that share it.
 func shareFlashGroup(c *apply.Change, group fusion.Number, sites []fusion.Site) (to []fusion.Site, err error) {
 	sharers := c.EnrolledPeers(c.Sharers(group))
 	before := len(sharers)

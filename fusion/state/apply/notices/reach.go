@@ -56,13 +56,16 @@ func reportReach(c *apply.Change, x state.ReachTest) error {
 	if i < 0 || (x.Outcome == "" && tests[i].Outcome != "") {
 		return refuse.Missing("reach_test_over", "this test has ended")
 	}
-	switch t := &tests[i]; {
+	t := &tests[i]
+	// A later outcome corrects an earlier one. But a delivery is final, and only a delivery undoes a failure.
+	corrects := x.Outcome != state.AttemptDropped && !t.Arrived && (t.Outcome != state.AttemptFailed || x.Arrived)
+	switch {
 	case x.Outcome == "":
 		t.Began = c.At()
-	case t.Outcome == "":
+	case t.Outcome == "": // the first outcome
 		c.Delete(state.ReachQueueKey(t.Means).Number(t.Unit))
 		fallthrough
-	case x.Outcome != state.AttemptDropped && !t.Arrived && (t.Outcome != state.AttemptFailed || x.Arrived):
+	case corrects:
 		t.Outcome, t.Arrived, t.Via, t.Reason, t.Detail = x.Outcome, x.Arrived, x.Via, x.Reason, x.Detail
 	}
 	c.Save(state.ReachTestsKey(x.Unit), tests)
@@ -79,7 +82,7 @@ func stopReach(c *apply.Change, x state.ReachStop) (err error) {
 	return err
 }
 
-// dropReachTests forgets the tests of somebody who is deleted, or has other telephone numbers now.
+// dropReachTests forgets the tests of somebody who is deleted, or whose telephone numbers have changed.
 func dropReachTests(c *apply.Change, unit fusion.Number) {
 	if kv.Has(c, state.ReachTestsKey(unit)) {
 		c.Delete(state.ReachTestsKey(unit), state.ReachQueueKey(state.ByCall).Number(unit),

@@ -13,9 +13,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// A notice's list has a row for each recipient, of this site and of the sites below. Tallies count the rows by
-// their state: for each site, for each division, and in total. Every change of a row gets the next number, so that
-// evidence.go can send the sites above only what is new to them.
+// A notice's list has a row for each recipient, of this site and of the sites below; a person with a row is "listed".
+// Tallies count the rows by their state: for each site, for each division, and in total. Every change of a row gets
+// the next number, so that evidence.go can send the sites above only what is new to them.
 
 // recipientList changes a notice's list during one command, and keeps its tallies and its index of changes.
 type recipientList struct {
@@ -25,8 +25,8 @@ type recipientList struct {
 	changesBefore uint64 // the last change before this command
 	own           state.SiteTally
 	changed       []state.Recipient
-	concerned     []fusion.Number // whose clients are told that their notice has changed
-	deputies      []fusion.Number // whose request to stand in has changed
+	concerned     []fusion.Number // the people whose clients are told that their notice has changed
+	deputies      []fusion.Number // the people whose request to stand in has changed
 	answered      []fusion.ID     // the messages from which new recipients inherit answers
 }
 
@@ -66,9 +66,9 @@ func (l *recipientList) put(old, r state.Recipient) {
 	}
 	if old.Unit != 0 { // not a new recipient
 		l.change.Delete(state.ChangeKey(id, old.Change))
-		l.countInPlace(old, -1)
+		l.countInDivision(old, -1)
 	}
-	l.countInPlace(r, 1)
+	l.countInDivision(r, 1)
 	l.indexAnswers(old, r)
 	l.progress.Changes++
 	r.Change = l.progress.Changes
@@ -78,12 +78,13 @@ func (l *recipientList) put(old, r state.Recipient) {
 	l.changed = append(l.changed, r)
 }
 
+// retally replaces one part of the list's total by that part's new counts.
 func (l *recipientList) retally(old, now state.Tally) {
 	l.progress.Total.Add(old, -1)
 	l.progress.Total.Add(now, 1)
 }
 
-func (l *recipientList) countInPlace(r state.Recipient, times int) {
+func (l *recipientList) countInDivision(r state.Recipient, times int) {
 	k := placeTallyKey(l.notice.ID, r.Division)
 	t, _ := kv.Get[state.Tally](l.change, k)
 	t.Add(r.Tally(), times)
@@ -146,8 +147,10 @@ func listRecipients(c *apply.Change, x state.NoticeListing) error {
 		}
 	}
 	n = l.notice // add may have escalated it
-	// The list is complete for the first time, or a notice that concerned nobody here now has a recipient.
-	if (x.Complete && n.Listed == 0) || (n.Elsewhere && l.own.Listed > 0) {
+	// Notice.Listed is the time when the list was complete. Elsewhere says that the notice concerns nobody here.
+	firstComplete := x.Complete && n.Listed == 0
+	concernsUsAfterAll := n.Elsewhere && l.own.Listed > 0
+	if firstComplete || concernsUsAfterAll {
 		noticeChanged, n.Listed = true, cmp.Or(n.Listed, c.At())
 		n.Elsewhere = l.own.Listed == 0 && n.Warning != nil && len(n.Audience.Announce) == 0 &&
 			!n.Warning.Touches(state.DivisionOf(c.Place().Code))
@@ -172,7 +175,8 @@ func (l *recipientList) add(x state.Recipient) error {
 	}
 	r.Unit = state.CurrentNumber(l.change, x.Unit) // the person may have been merged since they were chosen
 	if old, there := l.get(r.Unit); there {
-		if r.Unit == x.Unit || (r.MustConfirm && !old.MustConfirm) {
+		wasMerged := r.Unit != x.Unit // the duty of a former unit counts only if it makes the person confirm
+		if !wasMerged || (r.MustConfirm && !old.MustConfirm) {
 			l.changeDuty(old, r)
 		}
 		return nil

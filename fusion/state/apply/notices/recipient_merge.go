@@ -39,7 +39,7 @@ func mergeRecipients(c *apply.Change, from fusion.Number, into state.Unit) {
 	ls.close()
 }
 
-// mergedMark follows the name of a merged row, which a site with an earlier release still shows.
+// mergedMark, "(merged)", follows the name of a merged row, which a site with an earlier release still shows.
 const mergedMark = "（已合并）"
 
 // joinRecipients keeps the stricter rule and the evidence of both. r may be zero.
@@ -47,7 +47,9 @@ func joinRecipients(r, other state.Recipient) state.Recipient {
 	if r.Unit == 0 {
 		return other
 	}
-	if !r.MustConfirm && (other.MustConfirm || (r.Rule == 0 && other.Rule != 0) || !r.Warned()) {
+	onlyOtherHasRule := r.Rule == 0 && other.Rule != 0
+	otherIsStricter := !r.MustConfirm && (other.MustConfirm || onlyOtherHasRule || !r.Warned())
+	if otherIsStricter {
 		r, other = other, r
 	}
 	r.Sent, r.Delivered = cmp.Or(r.Sent, other.Sent), cmp.Or(r.Delivered, other.Delivered)

@@ -36,8 +36,8 @@ func sendDown(c *apply.Change, n *state.Notice, earlier []state.Notice) {
 	sendAsFlash(c, *n, live)
 }
 
-// orphansFor lists the orphans below us that need a notice. Their next parent may know nothing of a warning that
-// they still hold, and so wouldn't lift it.
+// orphansFor lists the orphans below us that need a notice. An orphan is a site below a revoked one. Its next parent
+// may know nothing of a warning that the orphan still holds, and so wouldn't lift it.
 func orphansFor(c *apply.Change, n state.Notice, earlier []state.Notice) (sites []fusion.Site) {
 	t, far := state.TreeOf(c), c.FarOrphans()
 	for _, o := range state.OrphansWithin(c, state.CutSiteCountsFor) {
@@ -53,20 +53,22 @@ func orphansFor(c *apply.Change, n state.Notice, earlier []state.Notice) (sites 
 	return sites
 }
 
-// peersBelow lists the enrolled sites at any depth below this one, also those that were cut out, and the bypassed
-// ones.
+// peersBelow lists the sites at any depth below this one that we have enrolled, even if they were revoked ("cut out")
+// since, and adds bypassedSites.
 func peersBelow(c *apply.Change) []state.Peer {
 	self := c.Self().Number
-	far, placed := state.FarSites(c), state.TreeOf(c).Listed.Or(c.OutOfSight())
+	far := state.FarSites(c)                            // the members of the tree that aren't our neighbours
+	placed := state.TreeOf(c).Listed.Or(c.OutOfSight()) // the sites that are in the tree, or were lately
 	for _, e := range state.OrphansOf(c) {
 		placed.Add(e.Site)
 	}
-	// A mere neighbour may name any site below us as its parent. Only that parent's roll can confirm it.
+	// A mere neighbour, which wasn't enrolled as our child, may name any site below us as its parent. Only that
+	// parent's roll, its signed list of children, can confirm the claim.
 	onlyClaims := func(p state.Peer) bool {
 		return p.Enrolled() && state.IsMereNeighbour(c, p.Site) && !placed.Has(p.Site)
 	}
 	enrolled := slices.DeleteFunc(kv.List[state.Peer](c, table.Peer.Key()), func(p state.Peer) bool {
-		if p.OnlyMet() && p.Enrolled() {
+		if p.OnlyMet() && p.Enrolled() { // we know only its keys from the tree, so it counts as far
 			far.Add(p.Site)
 		}
 		return p.OnlyMet() || onlyClaims(p)
@@ -93,7 +95,7 @@ func bypassedSites(c *apply.Change, far tree.Set) (sites []state.Peer) {
 	return sites
 }
 
-// recentlyCutOut returns the intended sites that were cut out lately, unless a live one has taken their place.
+// recentlyCutOut returns the intended sites that were revoked lately, unless a live site has taken over their division.
 func recentlyCutOut(c *apply.Change, intended, live []fusion.Site) (cut []fusion.Site) {
 	for _, s := range slices.Compact(slices.Sorted(slices.Values(intended))) {
 		p := c.PeerOf(s)
@@ -135,12 +137,12 @@ func takeNotice(c *apply.Change, x state.NoticeOp, o *op.Op, _ uint64) error {
 	switch {
 	case x.Call != nil:
 		return takeCallList(c, n, old, *x.Call, o.Origin)
-	case n.Warning != nil && x.Return == nil &&
-		(slices.Contains(state.SitesAbove(c, self), o.Origin) || changesItsOwn(c, n, o.Origin)):
+	case n.Warning != nil && x.Return == nil && // a warning from a site that is above us, or was
+		(slices.Contains(state.SitesAbove(c, self), o.Origin) || changesSendersWarnings(c, n, o.Origin)):
 		takeFromAbove(c, n, old, o.Origin)
 	case n.ID.IsZero() || !slices.Contains(state.SitesAbove(c, o.Origin), self):
 		return fusion.E(fusion.NotAllowed, "not_above", "site %d isn't above this one, so it can't warn its people", o.Origin)
-	case x.Return != nil:
+	case x.Return != nil: // a site below returns a warning that we have lost: see restore.go
 		return takeReturned(c, n, *x.Return, o.Origin)
 	case !there: // a site below shows us its notice; Watched names that site
 		n.Watched, n.Recording = o.Origin, nil
@@ -150,6 +152,7 @@ func takeNotice(c *apply.Change, x state.NoticeOp, o *op.Op, _ uint64) error {
 	return nil
 }
 
+// takeFromAbove distributes another site's notice here, unless we do so already, and reports its evidence to that site.
 func takeFromAbove(c *apply.Change, n, old state.Notice, from fusion.Site) {
 	if old.ID.IsZero() || old.Watched != 0 { // new, or so far only shown to us by a site below
 		if a := n.Recording; a != nil {

@@ -60,7 +60,7 @@ func refersToOwn(w warning.Warning) bool {
 
 // completeCancellation handles a warning that arrives after its own cancellation, and gives the cancellation
 // its title and colour. If the late warning replaces an earlier message, the cancellation's recipients are
-// listed again, so that it reaches the people who got that message.
+// chosen again, so that the cancellation reaches the people who got that message.
 func completeCancellation(c *apply.Change, late state.Notice) {
 	if late.Cause != state.NoticeCancelled {
 		return

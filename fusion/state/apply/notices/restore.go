@@ -30,13 +30,12 @@ func cameFrom(c *apply.Change, n state.Notice, s fusion.Site) bool {
 // returnNotice sends a restored site above a message that came from it, and the later messages of the same warning.
 func returnNotice(c *apply.Change, n state.Notice, dest fusion.Site) {
 	if replaced, _ := kv.Get[state.Millis](c, apply.NewServerKey(dest)); n.At < replaced {
-		return // it came from the former server, maybe from a thief
+		return // the message came from that site's former server, which may have been stolen
 	}
-	// The first message always goes, the later ones only while the command has room.
-	for i := 0; i < maxRelated && cameFrom(c, n, dest) &&
-		(i == 0 || c.Roomy()); i++ {
+	// The first message is always sent, the later ones only as far as the write limit allows.
+	for i := 0; i < maxRelated && cameFrom(c, n, dest) && (i == 0 || c.Roomy()); i++ {
 		x := state.NoticeOp{Warning: n.Warning, Kind: n.Kind, Duties: n.Audience.Duties, Return: &state.NoticeReturn{}}
-		// A message names its successor, so that it warns nobody if it arrives first.
+		// A replaced message names its successor. So it is stored as ended, even if it arrives before the successor.
 		next, _ := kv.Get[state.Notice](c, state.NoticeKey(n.ReplacedBy))
 		if cameFrom(c, next, dest) {
 			x.Return = &state.NoticeReturn{ReplacedBy: next.ID, Cancelled: next.Kind == state.WarningCancelled}
@@ -69,7 +68,7 @@ func takeReturned(c *apply.Change, n state.Notice, x state.NoticeReturn, from fu
 	c.Set(table.NoticeTime.At(int64(n.At), n.ID), kv.Present)
 	earlier := linkRelated(c, &n)
 	switch {
-	case !n.Open():
+	case !n.Open(): // linkRelated has found a later message, and has ended n
 	case x.Cancelled:
 		replaceBy(&n, state.Notice{ID: x.ReplacedBy, Kind: state.WarningCancelled}, c.At())
 	case !x.ReplacedBy.IsZero():
@@ -98,15 +97,14 @@ func takeReturned(c *apply.Change, n state.Notice, x state.NoticeReturn, from fu
 // that still apply, or that end a warning which it has. So its people aren't warned of something that is
 // over.
 func noticeAgain(c *apply.Change, n state.Notice, dest fusion.Site) {
-	above := slices.Contains(n.Above, dest)
-	down := !above
+	destIsAbove := slices.Contains(n.Above, dest)
 	switch {
 	case n.Kind == state.CallList && slices.Contains(n.Below, dest):
 		sendCallList(c, n, dest, membersBySite(c, n)[dest])
-	case down && state.Owes(c, dest, noticeRef(n.ID)): // endedAgain has sent it
-	case n.Open() || n.Kind == state.WarningCancelled || above:
+	case !destIsAbove && state.Owes(c, dest, noticeRef(n.ID)): // endedAgain has sent it already
+	case n.Open() || n.Kind == state.WarningCancelled || destIsAbove:
 		sendNotice(c, n, []fusion.Site{dest})
-	case down:
+	default:
 		endedAgain(c, n, dest)
 	}
 }
@@ -234,14 +232,17 @@ func takeReturnedEvidence(c *apply.Change, x returnedEvidenceOp, o *op.Op, _ uin
 	return nil
 }
 
+// restoreRecipient applies a row that the parent has returned; was is that row, from before our restore.
 func (l *recipientList) restoreRecipient(was state.Recipient) {
 	old, listed := l.get(was.Unit)
 	u, known := kv.Get[state.Unit](l.change, table.Unit.Of(was.Unit))
 	r := old
 	switch {
-	case listed && hasLostConfirmation(old, was):
-	case listed, known && (u.Label() != was.Name || was.Confirmed.At == 0): // the usual listing deals with them
+	case listed && hasLostConfirmation(old, was): // our row only gets its proofs back
+	case listed:
 		return
+	case known && (u.Label() != was.Name || was.Confirmed.At == 0):
+		return // the number is somebody else's, or nothing was confirmed: the leader lists the unit as usual
 	default:
 		r = state.Recipient{Site: was.Site, Unit: was.Unit, Name: was.Name, Duty: was.Duty, Division: was.Division,
 			Why: was.Why, Part: was.Part, MustConfirm: was.MustConfirm, Listed: was.Listed}
@@ -262,8 +263,8 @@ func copyProofs(r *state.Recipient, from state.Recipient) {
 	}
 }
 
-// keepConfirmation keeps a restored site from erasing a confirmation before we have returned it. Only a reply to a text
-// is ever taken back on purpose.
+// keepConfirmation keeps a restored site from erasing a confirmation before we have returned it. A confirmation by
+// text isn't kept, since that is the only kind that a site takes back on purpose.
 func (l *recipientList) keepConfirmation(r *state.Recipient, was state.Recipient) {
 	if hasLostConfirmation(*r, was) && was.Confirmed.Means != state.ByText &&
 		state.TreeOf(l.change).Members.Has(r.Site) && !l.mayHaveNewServer(r.Site) {
@@ -271,7 +272,8 @@ func (l *recipientList) keepConfirmation(r *state.Recipient, was state.Recipient
 	}
 }
 
-// erasesEvidence reports whether a restored site would lower the counts of an ended notice, which nobody returns to it.
+// erasesEvidence reports whether a restored site's tally would lower the counts of an ended notice. The evidence of
+// ended notices isn't returned to that site, so our counts are the better ones.
 func (l *recipientList) erasesEvidence(old, t state.SiteTally) bool {
 	return !l.notice.Open() && (t.Listed < old.Listed || t.Confirmed < old.Confirmed) &&
 		ledger.Newer(state.RollOf(l.change, t.Site).Incarnation, state.FirstIncarnation)
@@ -306,9 +308,9 @@ func (l *recipientList) dropFormerList(t state.SiteTally) {
 			l.change.Save(state.FormerListsKey().Site(t.Site).ID(id), t)
 			return
 		}
-		if r.Listed < t.Came {
+		if r.Listed < t.Came { // the row is older than the notice at the new server
 			l.recountRow(r.Site, r.Tally(), state.Tally{})
-			l.countInPlace(r, -1)
+			l.countInDivision(r, -1)
 			l.indexAnswers(r, state.Recipient{Site: r.Site, Unit: r.Unit})
 			l.change.Delete(state.RecipientKey(id, r.Site, r.Unit), state.ChangeKey(id, r.Change))
 		}

@@ -28,8 +28,8 @@ func talliesForSitesAbove(c *apply.Change, n state.Notice, dest fusion.Site) []s
 	return list
 }
 
-// takeSilent notes a site that a site below has sent the notice to.
-func (l *recipientList) takeSilent(s state.SentSite) {
+// addSilentSite notes a site that should have the notice. It counts as not reached until its tally arrives.
+func (l *recipientList) addSilentSite(s state.SentSite) {
 	k := state.ListKey(l.notice.ID, state.SilentSiteTag).Site(s.Site)
 	if !s.Site.Terminal() && !kv.Has(l.change, k) {
 		l.change.Save(k, s)
@@ -44,7 +44,8 @@ func (l *recipientList) noteSiteProgress(old, t state.SiteTally) {
 	}
 }
 
-// recountRow counts what only the row of a recipient of a site below tells: that we have their name, and their obstacle.
+// recountRow updates two counts for a site below when one of its rows changes: the people whose names we have, and
+// the unreachable people. The site's own tally has neither.
 func (l *recipientList) recountRow(s fusion.Site, old, current state.Tally) {
 	if old.Listed != current.Listed && state.IsUpgraded(l.change) {
 		l.changeSite(s, func(p *state.SiteProgress) { p.Named += current.Listed - old.Listed })

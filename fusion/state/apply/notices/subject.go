@@ -84,7 +84,7 @@ func hooks(on *apply.Hooks) {
 	on.CallOffGoesOn.Do(stopCallLists)
 	on.ExerciseEnded.Do(stopNoticesOf)
 	on.ExerciseCleanUp = append(on.ExerciseCleanUp, cancelWarningsOf)
-	on.MobilesChanged.Do(renumber)
+	on.MobilesChanged.Do(retryNewNumbers)
 	on.UnitsMerged.Do(mergeRecipients)
 	on.SiteEnrolled.Do(warnEnrolled)
 	on.SitesBelowChanged.Do(warnNewcomers)
@@ -133,7 +133,7 @@ func BulletinSubject() apply.Subject {
 	}
 }
 
-// RosterSubject declares what decides who is called, and the tests of whether they can be.
+// RosterSubject declares duty rosters, absences and the call policy, which decide who is called, and reach tests.
 func RosterSubject() apply.Subject {
 	return apply.Subject{
 		Commands: apply.Commands{

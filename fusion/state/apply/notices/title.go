@@ -33,7 +33,8 @@ func titleCancellation(c *apply.Change, n *state.Notice, earlier []state.Notice)
 	}
 	if len(earlier) > 0 {
 		if subject := endedSubject(c, earlier[0]); subject != "" {
-			n.Title = lifter(c, *n, earlier) + warning.TimeInWords(n.Warning.ID.Sent) + "解除" + subject
+			// "<office> has lifted <warning> at <time>"
+			n.Title = cancellingOffice(c, *n, earlier) + warning.TimeInWords(n.Warning.ID.Sent) + "解除" + subject
 			return
 		}
 		n.Title = apply.TitleWithoutNotes(earlier[0].Title)
@@ -58,8 +59,8 @@ func wordCancellation(c *apply.Change, n *state.Notice, earlier []state.Notice) 
 	n.Text = n.Warning.CancellationWords(ended)
 }
 
-// lifter names the office that cancels a warning: its issuer, or the site that lifts another's warning.
-func lifter(c *apply.Change, n state.Notice, earlier []state.Notice) string {
+// cancellingOffice names the office that cancels a warning: its issuer, or the site that lifts another's warning.
+func cancellingOffice(c *apply.Change, n state.Notice, earlier []state.Notice) string {
 	sender := n.Warning.ID.Sender
 	for _, old := range earlier {
 		if old.Kind.Warns() && old.Warning.ID.Sender == sender {
@@ -91,8 +92,8 @@ func expiryTitle(c *apply.Change, old state.Notice) string {
 	return prefix + subject + "已于" + warning.TimeInWords(old.Warning.End()) + "到期"
 }
 
-// endedSubject returns the place and the name of a warning that ends, such as 象溪镇暴雨红色预警. It is empty if
-// the warning names no hazard, or neither a place nor an issuer.
+// endedSubject returns the place and the name of a warning that ends, such as 象溪镇暴雨红色预警 ("Xiangxi Town
+// red rainstorm warning"). It is empty if the warning names no hazard, or neither a place nor an issuer.
 func endedSubject(c *apply.Change, old state.Notice) string {
 	if !old.Kind.Warns() || !c.Follows(apply.LiftingsKeepTheirWords) {
 		return ""
@@ -114,7 +115,7 @@ func endedSubject(c *apply.Change, old state.Notice) string {
 	subject := warning.ShortPlace(all.Place(), maxTitlePlace) + strings.Join(names, "、")
 	if !slices.ContainsFunc(names, func(name string) bool { return strings.Contains(old.Title, name) }) {
 		if own, _, _ := strings.Cut(old.Title, "（"); !strings.Contains(subject, own) {
-			subject += "（" + fusion.Shorten(own, maxOwnTitle) + "）" // people know it by its writer's own title
+			subject += "（" + fusion.Shorten(own, maxOwnTitle) + "）" // people know the warning by this title
 		}
 	}
 	return subject
