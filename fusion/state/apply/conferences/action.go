@@ -42,7 +42,7 @@ func actInConference(c *apply.Change, a state.ConferenceActing) error {
 		return err
 	}
 	if a.Act == state.ActAway {
-		return nil // other sites aren't told: it says only what this site can reach
+		return nil // other sites aren't told, since each site judges for itself which sites it can reach
 	}
 	tellConference(c, x, op.ConferenceActed, actOp{Conference: a.Conference, Act: a.Act, On: a.On, Who: a.Who,
 		Units: a.Units, Names: a.Names,
@@ -192,8 +192,8 @@ func updateChair(c *apply.Change, x state.Conference, changed bool) {
 }
 
 // chairOf returns the first person in x.Line who attends at a console, or else the one who has been at a
-// console longest. A telephone has no keys for a chair's tasks. Sites needn't agree on a chair: those that
-// know the same people choose the same one, also after a cut.
+// console longest. A telephone has no keys for a chair's tasks. Sites needn't negotiate: all sites that know the
+// same people choose the same chair, also after a link has failed.
 func chairOf(x state.Conference, people []state.Attendee) fusion.Number {
 	people = slices.DeleteFunc(people, func(a state.Attendee) bool {
 		atConsole := a.There() && a.Via == "console" && a.Unit != 0

@@ -80,7 +80,7 @@ func attend(c *apply.Change, x state.Conference, where sighting, p state.Presenc
 	return nil
 }
 
-// dropSiteFromConferences removes a site's people from all conferences, when the site was cut out.
+// dropSiteFromConferences removes a site's people from all conferences, when the site is revoked ("cut out").
 func dropSiteFromConferences(c *apply.Change, from fusion.Site) {
 	for _, k := range kv.Keys(c, table.ConferenceTime.Key(), kv.NoLimit) {
 		if x, _ := kv.Get[state.Conference](c, table.Conference.OfID(k.LastID())); x.End == 0 {

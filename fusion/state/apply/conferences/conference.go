@@ -92,8 +92,8 @@ func conference(c *apply.Change, id fusion.ID) (state.Conference, error) {
 	return x, nil
 }
 
-// callPeople records who is called to a conference. A removed person may then return, unless the removal was
-// later. Units of other sites, and units that another site has called, need not be known here yet.
+// callPeople records who is called to a conference. A removed person may then return, unless the removal came
+// after the call. Units of other sites, and units that another site has called, need not be known here yet.
 func callPeople(c *apply.Change, x state.Conference, units []fusion.Number, by actOrigin) error {
 	self := c.Self().Number
 	for _, n := range slices.Compact(slices.Sorted(slices.Values(units))) {

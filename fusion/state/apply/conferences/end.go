@@ -84,9 +84,9 @@ func ignoreEndsBefore(c *apply.Change, x *state.Conference, at state.Millis) {
 func endCounts(c *apply.Change, x state.Conference, o *op.Op) bool {
 	isHome := x.Group.Site() == c.Self().Number
 	outdated := c.OpTime(o) <= x.GoesOn
-	// The home site's end always counts. Another site's must not be outdated, and at the home site it counts
-	// only while all sites can be reached.
-	if o.Origin == x.Group.Site() || !outdated && (!isHome || len(x.Away) == 0) {
+	fromHome := o.Origin == x.Group.Site()
+	homeMissesSites := isHome && len(x.Away) > 0 // the unreachable sites may still be in the conference
+	if fromHome || (!outdated && !homeMissesSites) {
 		return true
 	}
 	if isHome {

@@ -54,7 +54,7 @@ func tellConference(c *apply.Change, x state.Conference, t op.Type, payload any)
 	if len(sites) == 0 {
 		return
 	}
-	// The opening op stays even if the store is full, since all later ops wait for it.
+	// The opening op is never given up (Stays), even if the store is full, since all later ops wait for it.
 	c.Send(ledger.Letter{Op: op.Op{ID: c.Cmd.ID, Type: t, Precedence: uint8(fusion.Immediate), By: c.Cmd.By},
 		Stays: t == op.ConferenceOpened}, payload, sites)
 }
@@ -91,8 +91,8 @@ func takeConference(c *apply.Change, x conferenceOp, o *op.Op, _ uint64) error {
 	return callPeople(c, conf, x.Called, actOrigin{at: at, remote: true})
 }
 
-// sharedConference returns the conference that another site's op is about. It may have ended here; what was
-// decided there before still counts.
+// sharedConference returns the conference that another site's op is about. It may have ended here already,
+// since the other site's earlier decisions still belong in the minutes.
 func sharedConference(c *apply.Change, id fusion.ID, o *op.Op) (state.Conference, error) {
 	x, there := kv.Get[state.Conference](c, table.Conference.OfID(id))
 	if !there {

@@ -15,8 +15,8 @@ import (
 // incident, a site or a camera, which its About names. Annotation.Only, if set, lists the only people and groups
 // who see it.
 
-// setAnnotation makes or changes an annotation. One that only some people see stays so, unless it becomes a danger
-// zone or a pin: those concern everybody.
+// setAnnotation makes or changes an annotation. A restricted annotation keeps its list of viewers, unless it becomes
+// a danger zone or a pin: those concern everybody.
 func setAnnotation(c *apply.Change, x state.AnnotationChange) error {
 	stored, _ := kv.Get[state.StoredAnnotation](c, state.AnnotationKey(x.ID))
 	if old := stored.Latest.Annotation; old.Shown() && !x.Shape.Danger && x.Shape.About == "" {

@@ -32,8 +32,8 @@ type annotationRefusalOp struct {
 // saveAndSendAnnotation sends an annotation to those of the sites that can show it, and stores it.
 func saveAndSendAnnotation(c *apply.Change, stored state.StoredAnnotation, sites []fusion.Site) {
 	sites = slices.DeleteFunc(sites, func(s fusion.Site) bool { return !state.ShowsAnnotations(c, s) })
-	stored.Sharers, stored.Full = append(state.Without(stored.Sharers, sites...), sites...), state.Without(stored.Full,
-		sites...)
+	stored.Sharers = append(state.Without(stored.Sharers, sites...), sites...)
+	stored.Full = state.Without(stored.Full, sites...) // sites whose map was full get another try
 	sketched := sitesToSketchFor(c, stored, sites)
 	stored.Sketched = append(state.Without(stored.Sketched, sketched...), sketched...)
 	c.Save(state.AnnotationKey(stored.ID()), stored)
@@ -46,8 +46,8 @@ func saveAndSendAnnotation(c *apply.Change, stored state.StoredAnnotation, sites
 	}
 	o := op.Op{ID: c.OwnOpID(about+stored.Latest.Command.String(), sites[0]), Type: op.AnnotationChanged,
 		Precedence: uint8(fusion.Routine), Exercise: stored.Latest.Annotation.Exercise}
-	if len(sketched) > 0 { // on a fast link the sketch mustn't overtake it
-		o.Precedence = uint8(zoneLevel(x.Version.Annotation))
+	if len(sketched) > 0 { // on a fast link the zone's sketch (see danger_zone.go) mustn't overtake the whole zone
+		o.Precedence = uint8(zonePrecedence(x.Version.Annotation))
 	}
 	c.Send(ledger.Letter{Op: o, About: about, Stays: true}, x, sites)
 	sendZoneSketch(c, x, sketched)
@@ -87,7 +87,7 @@ func takeAnnotation(c *apply.Change, x annotationOp, o *op.Op, _ uint64) error {
 	}
 	a := x.Version.Annotation
 	old, known := kv.Get[state.StoredAnnotation](c, state.AnnotationKey(a.ID))
-	// The site changes between versions only if two sites have each made an annotation with this ID.
+	// Annotation.Site differs between versions only if two sites have each made an annotation with this ID.
 	if known && a.Site == c.Self().Number && !old.MadeHere {
 		return refuse.Bad("bad_payload", "annotation %s wasn't made at this site", a.ID)
 	}
@@ -102,7 +102,8 @@ func takeAnnotation(c *apply.Change, x annotationOp, o *op.Op, _ uint64) error {
 	}
 	stored.Up = stored.Up || x.Above == c.Self().Number
 	stored.Down = stored.Down || (x.Down && o.Origin == c.Place().Parent)
-	stored.Sharers, stored.Full = append(state.Without(old.Sharers, o.Origin), o.Origin), state.Without(old.Full, o.Origin)
+	stored.Sharers = append(state.Without(old.Sharers, o.Origin), o.Origin)
+	stored.Full = state.Without(old.Full, o.Origin)
 	var to []fusion.Site
 	if order > 0 || stored.Up != old.Up || stored.Down != old.Down {
 		to = state.Without(state.AnnotationAudience(c, stored), o.Origin)

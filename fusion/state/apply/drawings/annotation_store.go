@@ -44,17 +44,19 @@ func annotationUsageKey(c *apply.Change, a state.Annotation) kv.Key {
 	return table.Annotation.Named("f")
 }
 
-// hasRoomFor reports whether a may replace old. There is always room for one that doesn't grow.
+// hasRoomFor reports whether a may replace old. A version without additional points always fits the quota.
 func hasRoomFor(c *apply.Change, a, old state.Annotation) bool {
 	used, _ := kv.Get[annotationUsage](c, annotationUsageKey(c, a))
 	added := len(a.Points) - len(old.Points)
-	return added <= 0 || (used.Points+added <= maxPointsOfAnnotations && (old.Shown() || used.Count < state.MaxAnnotations))
+	pointsFit := used.Points+added <= maxPointsOfAnnotations
+	countFits := old.Shown() || used.Count < state.MaxAnnotations
+	return added <= 0 || (pointsFit && countFits)
 }
 
 // hasRoomForReceived is hasRoomFor for a version that another site has sent.
 func hasRoomForReceived(c *apply.Change, a, old state.Annotation) bool {
 	if !old.Shown() || a.Site != old.Site || !bytes.Equal(annotationUsageKey(c, a), annotationUsageKey(c, old)) {
-		return hasRoomFor(c, a, state.Annotation{})
+		return hasRoomFor(c, a, state.Annotation{}) // a counts as new in its quota
 	}
 	used, _ := kv.Get[annotationUsage](c, annotationUsageKey(c, a))
 	return used.Points+len(a.Points)-len(old.Points) <= maxPointsAfterGrowth
@@ -134,7 +136,7 @@ func obsoleteAnnotations(r kv.Source, _ state.Millis, limit int) (ids []fusion.I
 	return ids
 }
 
-// endAnnotations deletes obsolete annotations, as far as the command has room. The next Expire continues.
+// endAnnotations deletes obsolete annotations, as far as the write limit allows. The next Expire continues.
 func endAnnotations(c *apply.Change, now state.Millis, limit *int) {
 	for _, id := range obsoleteAnnotations(c, now, *limit) {
 		if !c.Roomy() {

@@ -39,8 +39,8 @@ type zoneSketchOp struct {
 	Down   bool        `cbor:"9,keyasint,omitempty"`
 }
 
-// zoneLevel returns the precedence of a zone's ops. An exercise's zone must not delay real messages.
-func zoneLevel(a state.Annotation) fusion.Precedence {
+// zonePrecedence returns the precedence of a zone's ops. An exercise's zone must not delay real messages.
+func zonePrecedence(a state.Annotation) fusion.Precedence {
 	if a.Exercise != "" {
 		return fusion.Routine
 	}
@@ -70,7 +70,7 @@ func sendZoneSketch(c *apply.Change, whole annotationOp, sites []fusion.Site) {
 	}
 	about := state.ZoneSketchRef(a.ID)
 	o := op.Op{ID: c.OwnOpID(fmt.Sprint(about, x.Order), sites[0]), Type: op.ZoneSketched,
-		Precedence: uint8(zoneLevel(a)), Exercise: a.Exercise}
+		Precedence: uint8(zonePrecedence(a)), Exercise: a.Exercise}
 	c.Send(ledger.Letter{Op: o, About: about, Stays: true}, x, sites)
 }
 
@@ -89,7 +89,7 @@ func takeZoneSketch(c *apply.Change, x zoneSketchOp, o *op.Op, _ uint64) error {
 	}
 	v := state.AnnotationVersion{Annotation: a, Order: x.Order}
 	if stored, _ := kv.Get[state.StoredAnnotation](c, state.AnnotationKey(x.ID)); v.Compare(stored.Latest) <= 0 {
-		return nil // the whole zone is on its way too, and tells us if its sender is behind
+		return nil // the whole zone is on its way too; takeAnnotation answers it if its sender is behind
 	}
 	return takeAnnotation(c, annotationOp{Version: v, Above: x.Above, Down: x.Down}, o, 0)
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// AnnotationSubject declares what people draw on the map. See Annotations in DESIGN.md.
+// AnnotationSubject declares what people draw on the map. See "Annotations" in fusion/state/DESIGN.md.
 func AnnotationSubject() apply.Subject {
 	return apply.Subject{
 		Commands: apply.Commands{
@@ -59,7 +59,7 @@ func DangerZoneSubject() apply.Subject {
 	}, Ops: apply.Ops{op.ZoneSketched: apply.OnOp[zoneSketchOp]{Thin: op.Words, FromSite: takeZoneSketch}}}
 }
 
-// LayerSubject declares the drawings on the map.
+// LayerSubject declares the uploaded GeoJSON files that the map shows, such as boundaries or roads.
 func LayerSubject() apply.Subject {
 	return apply.Subject{
 		Commands: apply.Commands{
@@ -99,7 +99,7 @@ func PictureSubject() apply.Subject {
 	}
 }
 
-// TAKSubject declares the devices that speak Cursor on Target.
+// TAKSubject declares TAK devices: map apps and programs that speak the protocol Cursor on Target.
 func TAKSubject() apply.Subject {
 	return apply.Subject{
 		Commands: apply.Commands{

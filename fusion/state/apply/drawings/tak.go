@@ -38,6 +38,7 @@ func addTAKDevice(c *apply.Change, x state.TAKDevice) error {
 			Org: state.PartnerOrg}); err != nil {
 			return err
 		}
+		// The device may also get a secret, with which it logs in to Mumble.
 		if len(x.Hash) == sha256.Size && !kv.Has(c, state.MumbleSecretKey(x.Hash)) {
 			d.Hash = x.Hash
 			c.Save(state.MumbleSecretKey(d.Hash), d.ID)
@@ -53,7 +54,8 @@ func addTAKDevice(c *apply.Change, x state.TAKDevice) error {
 
 func checkTAKDevice(c *apply.Change, d state.TAKDevice) error {
 	hasUser, hasPartner := d.User != "", !d.Partner.IsZero()
-	if (hasUser && hasPartner) || d.Feed == (hasUser || hasPartner) {
+	hasOwner := hasUser || hasPartner
+	if (hasUser && hasPartner) || (d.Feed && hasOwner) || (!d.Feed && !hasOwner) {
 		return refuse.Bad("bad_tak_device", "a device belongs to a user or to a partner, or is a feed")
 	}
 	if hasUser {

@@ -48,13 +48,14 @@ func drawByTAK(c *apply.Change, x state.TAKDrawing) error {
 		return refuse.Conflict("too_many_annotations", "this device or the map has too many annotations: delete some first")
 	}
 	next := state.AnnotationChange{ID: id, Shape: keepCorrections(d, old, x.Shape), Real: x.Real || drawsForReal(c, d)}
-	only, turnsReal := audienceOf(c, x, d, old, next.Shape), next.Real && old.Exercise != ""
+	only := audienceOf(c, x, d, old, next.Shape)
+	turnsReal := next.Real && old.Exercise != "" // the annotation loses its exercise mark
 	if turnsReal || !reflect.DeepEqual(next.Shape, old.AnnotationShape) || !slices.Equal(only, old.Only) {
 		if err := putAnnotation(c, next, only, next.Real || !old.Shown()); err != nil {
 			return err
 		}
 	}
-	if !old.Shown() { // it may have been deleted, and its old versions with it
+	if !old.Shown() { // the drawing is new or was deleted, so the versions that partners were sent are obsolete
 		d.Sent = slices.DeleteFunc(d.Sent, func(s state.SentDrawing) bool { return s.Annotation == id })
 		if !x.Addressed {
 			d.Sent = append(d.Sent, state.SentDrawing{Annotation: id, To: toldGroups(c, x)})
@@ -136,7 +137,8 @@ func forgetOriginal(d *state.TAKDevice, id fusion.ID) {
 // maxDrawingReaders limits the readers of all drawings of one device. The oldest drawings are forgotten.
 const maxDrawingReaders = 4 * state.MaxTAKDrawings
 
-// noteToldDrawing stores the readers of one of a device's drawings.
+// noteToldDrawing stores the readers of one of a device's drawings. If the device has too many readers, those of its
+// oldest drawings are forgotten, and the duty log says so unless these drawings have left the map.
 func noteToldDrawing(c *apply.Change, x state.ToldDrawing) error {
 	d, err := takDevice(c, x.Device)
 	if err != nil {

@@ -82,7 +82,7 @@ func setTrackPolicy(c *apply.Change, p state.TrackPolicy) error {
 	if p.Days < 0 || p.Days > 3650 || p.Points < 3000 || p.Points > 300e6 {
 		return refuse.Bad("bad_track_policy", "tracks are kept for 0 to 3,650 days, with 3,000 to 300 million points")
 	}
-	p.Revision, c.Detail = old.Revision+1, fmt.Sprintf("%d 天，%d 点", p.Days, p.Points)
+	p.Revision, c.Detail = old.Revision+1, fmt.Sprintf("%d 天，%d 点", p.Days, p.Points) // "days", "points"
 	c.Save(state.TrackPolicyKey(), p)
 	return nil
 }
@@ -107,7 +107,9 @@ func duePoints(r kv.Source, t state.TrackTier, now state.Millis, limit int) (due
 	count, _ := kv.Get[int](r, t.CountKey())
 	excess, until := count-policy.Points/int(state.TrackTiers), tierCutOff(policy, t, now)
 	kv.Scan(r, t.Index(), nil, kv.Ascending, func(k kv.Key, _ []byte) bool {
-		if _, at := state.SplitTrackIndex(k); len(due) >= limit || (at > until && len(due) >= excess) {
+		_, at := state.SplitTrackIndex(k)
+		tooOld, tooMany := at <= until, len(due) < excess
+		if len(due) >= limit || (!tooOld && !tooMany) {
 			return false
 		}
 		due = append(due, slices.Clone(k))
@@ -151,7 +153,7 @@ func retainTracks(c *apply.Change, x state.ExpireChange, limit *int) error {
 	return nil
 }
 
-// sweepTrack deletes as much of a track as the command has room for.
+// sweepTrack deletes as much of a track as the command's write limit allows.
 func sweepTrack(c *apply.Change, unit fusion.Number, limit *int) (done bool) {
 	for t := range state.TrackTiers {
 		for _, k := range kv.Keys(c, t.Points(unit), *limit+1) {

@@ -19,7 +19,7 @@ const (
 	lookupLife         = state.Millis(10 * 60_000)
 	maxLookupsOfUser   = 40
 	maxLookupsOfSite   = 200
-	maxLookupsOfAsker  = 2 * maxLookupsOfSite // at a site below, which may get them late and so keep them longer
+	maxLookupsOfAsker  = 2 * maxLookupsOfSite // at a site below, which may get lookups late and so keep them longer
 	maxLookupQuestions = 8                    // how often a site answers one lookup
 )
 
@@ -33,8 +33,9 @@ func beginLookup(c *apply.Change, x state.LookupText) error {
 	c.Detail = x.Text
 	self, province := c.Self().Number, state.TreeOf(c)
 	below := province.Subtree(self, province.Listed).Minus(tree.SetOf(self))
-	below = below.Or(apply.DisplacedFrom(c, tree.SetOf(self)).And(province.Listed)) // shown as not asked
-	var orphans tree.Set                                                            // they can't be asked, but the person may be there
+	below = below.Or(apply.DisplacedFrom(c, tree.SetOf(self)).And(province.Listed)) // children that moved away
+	// Revoked sites and the sites below them can't be asked, but the person may be there.
+	var orphans tree.Set
 	for _, o := range state.OrphansWithin(c, state.CutSiteCountsFor) {
 		if province.Within(o.Under, self) {
 			orphans.Add(o.Entry.Site)
@@ -56,8 +57,8 @@ func beginLookup(c *apply.Change, x state.LookupText) error {
 	words = splitPlaces(words, sites)
 	meant, named := sitesMeant(words, province, sites)
 	meant = meant.And(below)
-	q := lookupQuestion{ID: c.Cmd.ID, Asker: self, By: c.Cmd.By, Words: words,
-		For: meant.Minus(behindThinLinks(c).Minus(named))}
+	skipped := behindThinLinks(c).Minus(named)
+	q := lookupQuestion{ID: c.Cmd.ID, Asker: self, By: c.Cmd.By, Words: words, For: meant.Minus(skipped)}
 	if named.Empty() {
 		meant = meant.Or(orphans)
 	}
@@ -96,16 +97,16 @@ func adoptFound(c *apply.Change, x state.LookupUnit) error {
 	if err := apply.CheckNumberFor(c, x.Unit, "unit"); err != nil {
 		return err
 	}
-	told, isCopy := kv.Get[apply.CopyOf](c, table.Copy.Of(x.Unit))
+	definedBy, isCopy := kv.Get[apply.CopyOf](c, table.Copy.Of(x.Unit))
 	switch known := kv.Has(c, table.Unit.Of(x.Unit)); {
 	case known && !isCopy:
 		return refuse.Conflict("number_taken", "number %s is somebody else's at this site", x.Unit)
-	case known && told != apply.CopyOf{}:
+	case known && definedBy != apply.CopyOf{}: // an op of the unit's own site has defined it here
 		return nil
 	}
 	u := h.People[i].AsUnit()
 	u.Revision = c.NextSeq()
-	c.Save(table.Copy.Of(u.Number), told)
+	c.Save(table.Copy.Of(u.Number), definedBy)
 	c.Save(table.Unit.Of(u.Number), u)
 	c.Emit("unit", u.Number.String(), u)
 	c.SettleUnit(u.Number)

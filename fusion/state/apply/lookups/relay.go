@@ -28,7 +28,7 @@ type lookupQuestion struct {
 	Asker fusion.Site `cbor:"2,keyasint"`
 	By    string      `cbor:"3,keyasint"`
 	Words []string    `cbor:"4,keyasint"`
-	For   tree.Set    `cbor:"5,keyasint"` // a receiver serves those at or below itself
+	For   tree.Set    `cbor:"5,keyasint"` // the sites to search; a receiver takes those at or below it
 }
 
 func (q lookupQuestion) ownerKey() kv.Key { return state.LookupOwnersKey().Site(q.Asker).ID(q.ID) }
@@ -57,7 +57,7 @@ func takeLookupQuestion(c *apply.Change, q lookupQuestion, o *op.Op, _ uint64) e
 	passLookup(c, q)
 	own := state.LookupAnswer{Sites: q.For.And(tree.SetOf(self))}
 	if q.For.Has(self) {
-		own.People, own.More = searchBook(c, wordsForPeople(c, q.Words))
+		own.People, own.More = searchAddressBook(c, wordsForPeople(c, q.Words))
 		auditGivenOut(c, q, o.Origin, own.People)
 	}
 	addLookupAnswer(c, h, own)
@@ -97,8 +97,10 @@ func takeLookupAnswer(c *apply.Change, x state.LookupAnswer, o *op.Op, _ uint64)
 			return err
 		}
 	}
-	h, _ := kv.Get[state.HeldLookup](c, state.LookupKey(x.ID)) // nobody is pending in one that has ended
-	if x.Sites = state.TreeOf(c).Subtree(o.Origin, x.Sites.And(h.Pending)); !x.Sites.Empty() && !c.FromCopy(o) {
+	h, _ := kv.Get[state.HeldLookup](c, state.LookupKey(x.ID)) // a forgotten lookup has no pending sites
+	// A site is believed only about its own subtree, and not at all in a rival or dismissed incarnation (FromCopy).
+	x.Sites = state.TreeOf(c).Subtree(o.Origin, x.Sites.And(h.Pending))
+	if !x.Sites.Empty() && !c.FromCopy(o) {
 		addLookupAnswer(c, h, x)
 	}
 	return nil
@@ -157,8 +159,8 @@ func passLookup(c *apply.Change, q lookupQuestion) {
 	askSites(c, x, q.For)
 }
 
-// lookupReceivers divides some sites among those that get the question: one level down, or past the sites that
-// are cut off.
+// lookupReceivers maps each site that gets the question from us to the sites for which it is to answer. A receiver is
+// one level down, or further down if the sites in between can't be reached.
 func lookupReceivers(c *apply.Change, sites tree.Set) map[fusion.Site]tree.Set {
 	self, province, reachable := c.Self().Number, state.TreeOf(c), state.RoutesOf(c).Reachable
 	receivers := make(map[fusion.Site]tree.Set)
@@ -197,7 +199,7 @@ func rerouteLookups(c *apply.Change) {
 	}
 }
 
-// continueReasking repeats as many of those questions as the command has room for.
+// continueReasking repeats the questions whose way has changed, as far as the write limit allows.
 func continueReasking(c *apply.Change) {
 	if !kv.Has(c, state.ReaskingKey()) {
 		return
@@ -213,7 +215,7 @@ func continueReasking(c *apply.Change) {
 	c.Delete(state.ReaskingKey())
 }
 
-// sitesToReask returns those that haven't answered, and can now be reached through another receiver. A site
+// sitesToReask returns the sites that haven't answered, and can be reached through another receiver. A site
 // that was restored from a backup isn't asked again, and stays unanswered.
 func sitesToReask(c *apply.Change, x openLookup) (sites tree.Set) {
 	var asked tree.Set

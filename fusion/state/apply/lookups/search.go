@@ -21,8 +21,8 @@ import (
 // maxLookupCandidates limits the people whom one lookup decodes, because other commands wait meanwhile.
 const maxLookupCandidates = 1000
 
-// searchBook returns this site's closest matches, and whether there may be more.
-func searchBook(c *apply.Change, words []string) (people []state.FoundPerson, more bool) {
+// searchAddressBook returns this site's closest matches, and whether there may be more.
+func searchAddressBook(c *apply.Change, words []string) (people []state.FoundPerson, more bool) {
 	type match struct {
 		person state.FoundPerson
 		score  int
@@ -34,7 +34,7 @@ func searchBook(c *apply.Change, words []string) (people []state.FoundPerson, mo
 		u, _ := kv.Get[state.Unit](c, table.Unit.Of(n))
 		x, _ := kv.Get[state.Contact](c, table.Contact.Of(n))
 		p := state.FoundPerson{Site: self, Name: u.Label(), Kind: u.Kind, Org: u.Org, Duty: x.Duty, Mobiles: x.Mobiles}
-		if !n.InBook() {
+		if !n.InBook() { // a person who is only in the address book is given out without a unit's number
 			p.Unit = n
 		}
 		if score := p.Closeness(words); score > 0 && !u.Revoked && u.Kind != state.GatewayUnit {
@@ -82,7 +82,7 @@ func wordsInRecord(record []byte, words []string) (found uint) {
 
 const (
 	maxLookupWords = 8
-	// divisionEndings are the last characters in the names of divisions; 道 ends 街道.
+	// divisionEndings are the last characters in the names of divisions, from province (省) to subdistrict (街道).
 	divisionEndings = "省市州盟县区旗镇乡道"
 )
 
@@ -104,7 +104,7 @@ func checkLookupWords(words []string) error {
 }
 
 // namesSite reports whether a word begins a site's name, or is a division in it. So 松阳, 古市 and 古市镇 name
-// "松阳县古市镇值班室", but 值班 doesn't.
+// "松阳县古市镇值班室" (Songyang County, Gushi Town, duty room), but 值班 (duty) doesn't.
 func namesSite(word string, site tree.Entry) bool {
 	before, after, found := strings.Cut(search.Fold(site.Name), word)
 	if !found || utf8.RuneCountInString(word) < 2 {
@@ -119,7 +119,7 @@ func namesAnySite(word string, sites []tree.Entry) bool {
 
 func endsAsDivision(word string) bool { return strings.TrimRight(word, divisionEndings) != word }
 
-// splitPlaces parts "古市镇镇长" into 古市镇 and 镇长, since Chinese is typed without blanks.
+// splitPlaces splits "古市镇镇长" into 古市镇 (Gushi Town) and 镇长 (mayor), since Chinese is typed without blanks.
 func splitPlaces(words []string, sites []tree.Entry) []string {
 	for i := 0; i < len(words) && len(words) < maxLookupWords; i++ {
 		word, cut := words[i], 0
