@@ -12,7 +12,7 @@ import (
 
 // A Mumble device is one app's log-in for a user. The record keeps only the hash of its secret.
 
-// addMumbleDevice adds a device. A phone has only one, so its new device replaces the last.
+// addMumbleDevice adds a device. An enrolled smartphone has only one device, so a new one replaces the old one.
 func addMumbleDevice(c *apply.Change, d state.MumbleDevice) error {
 	c.Target = d.User
 	if err := state.CheckName("device's name", d.Name); err != nil {
@@ -32,7 +32,8 @@ func addMumbleDevice(c *apply.Change, d state.MumbleDevice) error {
 		return refuse.Conflict("phone_revoked", "the phone's enrolment has ended")
 	}
 	for _, old := range state.MumbleDevicesOf(c, d.User) {
-		if old.PhoneEnded(c, c.Moment()) || (!d.Phone.IsZero() && old.Phone == d.Phone) {
+		samePhone := !d.Phone.IsZero() && old.Phone == d.Phone
+		if old.PhoneEnded(c, c.Moment()) || samePhone {
 			dropMumbleDevice(c, old)
 		}
 	}

@@ -32,6 +32,7 @@ func beginCheckup(c *apply.Change, s state.CheckupStart) error {
 		c.Delete(state.CheckupSheetsKey().U64(x.Serial - state.MaxCheckups))
 	}
 	c.Save(state.CheckupSerialKey(), x.Serial)
+	// "… has begun. The duty telephones and radios will get test calls."
 	logCheckup(c, x, "开始，将试呼值班电话和电台。")
 	saveCheckup(c, x)
 	return nil
@@ -46,7 +47,7 @@ func runningCheckup(c *apply.Change, id fusion.ID) (state.Checkup, error) {
 	return x, nil
 }
 
-// reportCheckup adds a node's pending lines to the sheet, and records the results of others.
+// reportCheckup adds a node's pending lines to the sheet, and records the results of its finished lines.
 func reportCheckup(c *apply.Change, r state.CheckupReport) error {
 	x, err := runningCheckup(c, r.ID)
 	if err != nil {
@@ -103,6 +104,7 @@ func confirmCheckup(c *apply.Change, q state.CheckupConfirmation) error {
 	}
 	c.Target = l.Key
 	settleCheckupLine(c, l, state.CheckupPassed, "witnessed", c.Cmd.By+"："+fusion.Label(q.Note, state.MaxCheckupText))
+	// "… has passed, as a person has verified."
 	logCheckup(c, x, fmt.Sprintf("：%s 经人工核实合格（%s）。", l.Name, l.Detail))
 	saveCheckup(c, x)
 	return nil
@@ -128,11 +130,12 @@ func settleCheckupLine(c *apply.Change, l *state.CheckupLine, result state.Check
 func saveCheckup(c *apply.Change, x state.Checkup) {
 	if !x.Running() && x.Ended == 0 {
 		x.Ended = c.At()
-		how := "中止"
+		how := "中止" // "stopped"
 		if x.Stopped == "" {
-			how = "结束"
+			how = "结束" // "finished"
 			forgetRemovedFailures(c, x)
 		}
+		// The text counts the lines that have passed, have failed and are unproved.
 		logCheckup(c, x, fmt.Sprintf("%s：合格 %d 项，不合格 %d 项，未证实 %d 项。", how,
 			x.Count(state.CheckupPassed), x.Count(state.CheckupFailed), x.Count(state.CheckupUnproved)))
 	}
@@ -143,7 +146,8 @@ func saveCheckup(c *apply.Change, x state.Checkup) {
 // node has added its lines can tell.
 func forgetRemovedFailures(c *apply.Change, x state.Checkup) {
 	for _, l := range x.Lines {
-		if x.Omitted > 0 || (l.Key == state.CheckupNodeLine(l.Node).Key && l.Result != state.CheckupPassed) {
+		nodeDidNotPass := l.Key == state.CheckupNodeLine(l.Node).Key && l.Result != state.CheckupPassed
+		if x.Omitted > 0 || nodeDidNotPass {
 			return
 		}
 	}
@@ -154,6 +158,7 @@ func forgetRemovedFailures(c *apply.Change, x state.Checkup) {
 	}
 }
 
+// logCheckup writes "Pre-flood-season checkup number …" and a text into the duty log.
 func logCheckup(c *apply.Change, x state.Checkup, text string) {
 	c.SaveEntry(state.Entry{ID: c.OpID("checkup"), Kind: state.NoteEntry, Text: fmt.Sprintf("第 %d 次汛前检查%s", x.Serial, text)})
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// Subject declares the tests before the season.
+// Subject declares checkups, which test a site's equipment before the flood season.
 func Subject() apply.Subject {
 	return apply.Subject{Commands: apply.Commands{
 		command.CheckupBegin: apply.OnCommand[state.CheckupStart]{

@@ -23,11 +23,13 @@ const passwordUse = "user.secret"
 // administrator has checked them. An account with an unchecked hand-out can neither approve nor check, so that one
 // person can't play both roles.
 
-// noteHandOut sees each new audit entry. It keeps those of hand-outs, and those that replace a handed-out password.
+// noteHandOut sees each new audit entry. It keeps a hand-out, or the replacement of a handed-out password.
 func noteHandOut(c *apply.Change, a state.Audit) {
+	if a.Result != "ok" {
+		return
+	}
 	switch {
-	case a.Result != "ok":
-	case a.Action == "user.reset": // root has replaced whatever an administrator knew
+	case a.Action == "user.reset": // root has reset the account, so no administrator knows its secrets
 		if l, there := kv.Get[state.Login](c, table.Login.Named(a.Target)); there {
 			l.Unchecked, l.HandedPassword = 0, false
 			c.Save(table.Login.Named(a.Target), l)

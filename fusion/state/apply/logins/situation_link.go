@@ -38,7 +38,7 @@ func addSituationLink(c *apply.Change, l state.SituationLink) error {
 	return nil
 }
 
-// trimSituationLinks makes room for another link.
+// trimSituationLinks deletes the oldest ended links, and refuses another link if too many are valid.
 func trimSituationLinks(c *apply.Change) error {
 	all := kv.List[state.SituationLink](c, table.SituationLink.Key())
 	ended := slices.DeleteFunc(slices.Clone(all), func(l state.SituationLink) bool { return l.Ended(c.AsOf(l.At)) == 0 })

@@ -15,7 +15,7 @@ import (
 )
 
 // Subject declares the site's nodes. A new node joins with a one-time token. Its role mirrors Raft's configuration,
-// and its wish is what an administrator has asked for: that it serves, is drained or is removed.
+// and its "wish" is an administrator's request that the node serves, is drained or is removed.
 func Subject() apply.Subject {
 	return apply.Subject{
 		Commands: apply.Commands{

@@ -62,7 +62,7 @@ func checkDisclosureScope(s state.DisclosureScope, now state.Millis) error {
 	return state.AnnotationShape{Kind: "area", Points: s.Area}.Check()
 }
 
-// checkDisclosed compares a request with the record.
+// checkDisclosed checks a request against the record: its groups and incident, the limit, and the rules for speech.
 func checkDisclosed(c *apply.Change, p state.Partner, d state.Disclosure) error {
 	for _, n := range d.Groups {
 		if !kv.Has(c, table.Group.Of(n)) || state.IsEnding(c, n) {
@@ -130,20 +130,20 @@ func approveDisclosure(c *apply.Change, a state.DisclosureApproval) error {
 	if err := cmp.Or(err, state.CheckLabel("note", a.Note)); err != nil {
 		return err
 	}
-	what := "批准共享"
+	what := "批准共享" // "disclosure approved"
 	switch {
 	case d.Over(c.AsOf(d.At)):
 		return refuse.Conflict("disclosure_over", "the disclosure has ended")
 	case d.Approved != nil:
 		return refuse.Conflict("disclosure_approved", "%s has approved it already", d.Approved.Name)
-	case d.By != c.Cmd.By:
+	case d.By != c.Cmd.By: // the usual case: a second person approves
 	case !state.HasOtherDispatcher(c, d.By):
-		what = "本站只有一名调度员，由其本人批准共享"
+		what = "本站只有一名调度员，由其本人批准共享" // "approved by the site's only dispatcher"
 	case c.At() < d.At+state.DisclosureWait || state.Blank(a.Note):
 		return refuse.Conflict("second_person_needed",
 			"another dispatcher approves it; after 2 minutes you may, with a reason")
 	default:
-		what = "无人审批，申请人先行批准共享（" + a.Note + "）"
+		what = "无人审批，申请人先行批准共享（" + a.Note + "）" // "nobody has answered, so its author has approved it"
 	}
 	d.Approved, c.Detail = new(c.Signature(a.Note)), what+"："+describeDisclosure(c, d)
 	c.Save(table.Disclosure.OfID(d.ID), d)
@@ -155,7 +155,7 @@ func withdrawDisclosure(c *apply.Change, k state.IDKey) error {
 	d, err := openDisclosure(c, k.ID)
 	if err == nil {
 		c.Detail = describeDisclosure(c, d)
-		endDisclosure(c, d, c.Cmd.By, "撤回共享")
+		endDisclosure(c, d, c.Cmd.By, "撤回共享") // "disclosure withdrawn"
 	}
 	return err
 }
@@ -174,7 +174,8 @@ func openDisclosure(c *apply.Change, id fusion.ID) (state.Disclosure, error) {
 }
 
 func endDisclosure(c *apply.Change, d state.Disclosure, by, what string) {
-	if d = d.AfterJumps(c.Cmd.Jumps); c.At() >= d.Until { // it ended by itself first, though the record hasn't noted that yet
+	d = d.AfterJumps(c.Cmd.Jumps)
+	if c.At() >= d.Until { // the disclosure has expired already, though the record hasn't noted that yet
 		by, what = "", disclosureExpired
 	}
 	d.Ended, d.EndedBy = min(c.At(), d.Until), by
@@ -202,7 +203,7 @@ func undiscloseGroup(c *apply.Change, n fusion.Number) {
 		switch i := slices.Index(d.Groups, n); {
 		case i < 0:
 		case len(d.Groups) == 1 && d.Incident.IsZero(): // without the group, its area would choose everybody
-			endDisclosure(c, d, "", "通话组已结束，共享停止")
+			endDisclosure(c, d, "", "通话组已结束，共享停止") // "the group has ended, and so has the disclosure"
 		default:
 			d.Groups = slices.Delete(d.Groups, i, i+1)
 			c.Save(table.Disclosure.OfID(d.ID), d)
@@ -217,7 +218,8 @@ func logDisclosure(c *apply.Change, d state.Disclosure, by, what string) {
 		Text: p.Name + "：" + what + "：" + describeDisclosure(c, d)})
 }
 
-// describeDisclosure puts a scope into words, for the audit and the duty log.
+// describeDisclosure puts a scope into Chinese words, for the audit and the duty log: its kinds, incident, groups,
+// area, options and period.
 func describeDisclosure(c *apply.Change, d state.Disclosure) string {
 	names := map[state.DisclosedKind]string{
 		state.DisclosedIncident: "事件概况", state.DisclosedLocations: "人员位置", state.DisclosedAlerts: "紧急求救", state.DisclosedAnnotations: "标绘",
@@ -239,13 +241,13 @@ func describeDisclosure(c *apply.Change, d state.Disclosure) string {
 		parts = append(parts, fmt.Sprintf("限定区域（%.4f, %.4f 等 %d 点）", d.Area[0].Lat, d.Area[0].Lon, len(d.Area)))
 	}
 	if d.Write {
-		parts = append(parts, "对方可发言")
+		parts = append(parts, "对方可发言") // "the partner may write"
 	}
 	if d.EarlierOrders {
-		parts = append(parts, "含此前下达、仍在执行的撤离令")
+		parts = append(parts, "含此前下达、仍在执行的撤离令") // "with earlier orders to evacuate that are still in force"
 	}
 	if d.Exercises {
-		parts = append(parts, "含演练内容")
+		parts = append(parts, "含演练内容") // "with exercises"
 	}
 	inWords := func(t state.Millis) string { return warning.TimeInWords(time.UnixMilli(int64(t))) }
 	return strings.Join(append(parts, inWords(d.Since)+"至"+inWords(d.Until)), "；")

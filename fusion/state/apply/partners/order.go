@@ -8,8 +8,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// A partner may give an order, such as an evacuation, in a group that we share with it. This file lists such an
-// order like our own, as a RollCall, so that it stays in force until the partner calls it off.
+// A partner may give an order, such as an evacuation, in a group that we share with it. This file stores such an
+// order like our own, as a RollCall with nobody to call, so that it stays in force until the partner calls it off.
 
 // namePartnersOrder recognises a partner's order by its text when another site passes it on, and sets
 // Message.Order.
@@ -19,7 +19,7 @@ func namePartnersOrder(c *apply.Change, m *state.Message) {
 	}
 }
 
-// takePartnersMessage lists a partner's order, or obeys its call-off.
+// takePartnersMessage stores a partner's order, or obeys its call-off.
 func takePartnersMessage(c *apply.Change, m state.Message) {
 	concernsOrder := m.IsPartnersOrder() || !m.CallsOff.IsZero()
 	if !concernsOrder || !state.IsUpgraded(c) || !apply.IsPartnersUnit(c, m.From) || c.IsTerminal() {
@@ -44,7 +44,7 @@ func takePartnersMessage(c *apply.Change, m state.Message) {
 	c.TakeEarlyCallOff(r)
 }
 
-// logPartnersFlash writes the orders and corrections of a joint group's other side into the duty log.
+// logPartnersFlash writes a partner's flash message to a group, such as an order or its correction, into the duty log.
 func logPartnersFlash(c *apply.Change, m state.Message) {
 	if !m.Precedence.Above(fusion.Immediate) || len(m.To) != 1 {
 		return

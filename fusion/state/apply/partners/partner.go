@@ -62,7 +62,7 @@ func removePartner(c *apply.Change, k state.IDKey) error {
 	}
 	for _, d := range state.OpenDisclosures(c) {
 		if d.Partner == p.ID {
-			endDisclosure(c, d, c.Cmd.By, "已移除该单位，共享停止")
+			endDisclosure(c, d, c.Cmd.By, "已移除该单位，共享停止") // "the partner was removed, so the disclosure ends"
 		}
 	}
 	if u, there := kv.Get[state.Unit](c, table.Unit.Of(p.Unit)); there && u.Org == state.PartnerOrg {

@@ -41,7 +41,7 @@ func Subject() apply.Subject {
 }
 
 // Hooks declares the partners' hooks apart from Subject, so that they can stand early in the rulebook: a partner's
-// order must be listed before other hooks read it.
+// order must be stored before other hooks read it.
 func Hooks() apply.Subject {
 	return apply.Subject{
 		Hooks: func(on *apply.Hooks) {

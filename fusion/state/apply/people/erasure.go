@@ -26,14 +26,17 @@ func erasePerson(c *apply.Change, k state.NumberKey) error {
 		return refuse.Missing("unit_unknown", "no person %s", n)
 	}
 	u.Name, u.Org = state.ErasedName, ""
-	c.Save(table.Unit.Of(n), u) // the deletion passes this name on
+	c.Save(table.Unit.Of(n), u) // DeleteUnit keeps the name that it finds, so it must find the erased one
 	if kv.Has(c, table.Extension.Of(n)) {
 		if err := c.DeleteExtension(state.NumberKey{Number: n}); err != nil {
 			return err
 		}
 	}
-	if err := eraseLogins(c, n); err != nil || !kv.Has(c, table.Unit.Of(n)) { // a team's unit goes with its last phone
+	if err := eraseLogins(c, n); err != nil {
 		return err
+	}
+	if !kv.Has(c, table.Unit.Of(n)) { // a unit that enrolled with a team's code is deleted with its last phone
+		return nil
 	}
 	return c.DeleteUnit(state.NumberKey{Number: n})
 }

@@ -40,7 +40,7 @@ func stepImport(c *apply.Change, x state.ImportStep) error {
 	return nil
 }
 
-// trimImports makes room for another import.
+// trimImports deletes the oldest import without unprinted sheets, if the limit of imports is reached.
 func trimImports(c *apply.Change) error {
 	all := kv.List[state.PeopleImport](c, table.Import.Named(table.ImportTag))
 	if len(all) < state.MaxImports {

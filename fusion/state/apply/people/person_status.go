@@ -33,8 +33,8 @@ func setPersonStatus(c *apply.Change, x state.PersonStatus) error {
 	}
 	old, _ := kv.Get[state.PersonStatus](c, table.PersonStatus.Of(x.Unit))
 	savePersonStatus(c, x)
-	if old.Activity == x.Activity && old.Exercise == x.Exercise && old.HandledBy == "" &&
-		x.At-old.At < statusRepeatAfter {
+	unchanged := old.Activity == x.Activity && old.Exercise == x.Exercise && old.HandledBy == ""
+	if unchanged && x.At-old.At < statusRepeatAfter {
 		return nil
 	}
 	remark := ""
@@ -61,7 +61,7 @@ func handleSupport(c *apply.Change, h state.SupportHandling) error {
 	if x.HandledBy == "" {
 		x.HandledBy = c.Cmd.By
 		savePersonStatus(c, x)
-		remark := "（已接手）" // "(taken)": its matter ends later
+		remark := "（已接手）" // "(taken)": the request stays open as a matter, which ends later
 		if !state.IsUpgraded(c) {
 			remark = "（已处置）" // "(dealt with)"
 		}
