@@ -105,7 +105,6 @@ func (c *Change) mendAlert(a state.Alert) state.Alert {
 	return a.Mended()
 }
 
-// openAlert stores a new alert, and tells the other sites.
 func (c *Change) openAlert(a state.Alert) {
 	c.Set(table.AlertTime.At(int64(a.Raised), a.ID), kv.Present)
 	c.Set(table.AlertOpen.OfID(a.ID), kv.Present)
@@ -142,6 +141,7 @@ func (c *Change) ackAlert(x state.AlertChange) error {
 	if err != nil || a.State != state.AlertRaised {
 		return err
 	}
+	// A node without a quorum hands its commands in late. Its dispatcher can't have seen a press that came since.
 	if c.IsHandedIn() && !c.IsProvisional() && a.Pressed > c.At() {
 		return refuse.Conflict("alert_pressed_again", "the caller has pressed again since it was taken at another node")
 	}
@@ -175,7 +175,7 @@ func (c *Change) clearAlert(x state.AlertChange) error {
 	return nil
 }
 
-// TakeAlert acknowledges an alert beside the command's own work, and returns it.
+// TakeAlert acknowledges and returns an alert as part of another command, whose audit target it keeps.
 func (c *Change) TakeAlert(id fusion.ID) state.Alert {
 	defer func(target string) { c.Target = target }(c.Target)
 	_ = c.ackAlert(state.AlertChange{ID: id}) // if it is refused, the alert goes on sounding
@@ -188,7 +188,6 @@ func (c *Change) EndAlert(id fusion.ID, result string) {
 	_ = c.clearAlert(state.AlertChange{ID: id, Result: result}) // fails only if retention has deleted it
 }
 
-// escalateAlert raises the stage of an alert that nobody has taken.
 func (c *Change) escalateAlert(x state.AlertChange) error {
 	a, err := c.alert(x.ID)
 	if err != nil {
@@ -220,11 +219,11 @@ func AlertReserveUse(cmd command.Command) ReserveUse {
 	return ReserveShare
 }
 
+// isOpenAlert returns the filter that makes retention skip an open alert, however old it is.
 func isOpenAlert(r kv.Source) func(kv.Key) bool {
 	return func(k kv.Key) bool { return kv.Has(r, table.AlertOpen.OfID(k.LastID())) }
 }
 
-// retainAlerts deletes cleared alerts. An open one stays, however old.
 func (c *Change) retainAlerts(until state.Millis, limit *int) {
 	c.EachUntil(table.AlertTime, int64(until-1), limit, isOpenAlert(c), func(k kv.Key) {
 		if a, there := kv.Get[state.Alert](c, table.Alert.OfID(k.LastID())); there {
@@ -249,14 +248,13 @@ func HasOpenAlert(r kv.Source, unit fusion.Number) bool {
 	return slices.ContainsFunc(state.OpenAlerts(r), func(a state.Alert) bool { return a.Unit == unit })
 }
 
-// An alert that has just ended may have been raised long ago. So ended alerts have an index by the time of their end.
-
+// An alert that has just ended may have been raised long ago, so ended alerts are also indexed by their end.
 // endedIndexedFor is how long an alert stays in that index at least.
 const endedIndexedFor = state.Millis(24 * 3600_000)
 
 func endedAlertKey(a state.Alert) kv.Key { return table.AlertEnded.At(int64(a.ClearedAt), a.ID) }
 
-// indexEnded adds an alert that is cleared, and drops a few that are too old.
+// indexEnded adds a cleared alert to that index, and drops a few entries that are too old.
 func (c *Change) indexEnded(a state.Alert) {
 	if a.State != state.AlertCleared {
 		return

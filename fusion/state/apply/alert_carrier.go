@@ -59,17 +59,19 @@ func (c *Change) raiseCarrier(a state.Alert) fusion.ID {
 		return x.Device != a.Device || x.Carries == ""
 	})
 	slices.SortStableFunc(open, func(x, y state.Alert) int { return cmp.Compare(x.Raised, y.Raised) })
-	i := slices.IndexFunc(open, func(x state.Alert) bool { return x.State == state.AlertRaised })
-	// A taken carrier of unread texts stays: the next one has other texts, and its taker may be calling these writers.
-	if len(open) == 0 || (i < 0 && a.Carries == state.CarriedUnread && len(open) < maxTakenUnread) {
+	untaken := slices.IndexFunc(open, func(x state.Alert) bool { return x.State == state.AlertRaised })
+	// A taken carrier of unread texts stays open beside the new one: its dispatcher may still be calling the writers.
+	opensBesideTaken := untaken < 0 && a.Carries == state.CarriedUnread && len(open) < maxTakenUnread
+	if len(open) == 0 || opensBesideTaken {
 		c.MadeObject = true
 		c.openAlert(a)
 		return a.ID
 	}
-	i = max(i, 0)
+	i := max(untaken, 0) // the untaken carrier, or else the oldest
 	switch old := open[i]; {
 	case old.State != state.AlertRaised:
-		if a.Pressed, c.MadeObject = c.At(), true; a.Carries != state.CarriedUnread {
+		a.Pressed, c.MadeObject = c.At(), true
+		if a.Carries != state.CarriedUnread {
 			a = withPress(old, a)
 		}
 		c.replaceAlert(old, a, c.Cmd.ID)
@@ -116,8 +118,8 @@ func briefText(a state.Alert) string {
 	return strings.TrimSuffix(a.Text[:end], "\n")
 }
 
-// carriedCode encodes a carrier's kind for an op. It is 0 if a site is too old for the field, and would hold the op
-// back.
+// carriedCode encodes a carrier's kind for an op. It is 0 if a destination is too old for the field, since that site
+// would keep the op unread until its upgrade.
 func (c *Change) carriedCode(a state.Alert, to []fusion.Site) uint8 {
 	isOlder := func(s fusion.Site) bool { return state.MayRun03(c, s) }
 	if a.Carries == "" || slices.ContainsFunc(to, isOlder) {

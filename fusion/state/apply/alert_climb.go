@@ -35,8 +35,8 @@ func (c *Change) climb(a state.Alert) state.Alert {
 	return a
 }
 
-// confirmCall records that another site asks this one to take an alert, and confirms it. If that site is
-// above us, or was asked by us, its message only reports the alert's state.
+// confirmCall records that another site's op asks us to take an alert, and confirms that call. The op is mere news if
+// we have asked that site, if the alert is ours, or if that site is above us.
 func (c *Change) confirmCall(a state.Alert, from fusion.Site) state.Alert {
 	self := c.Self().Number
 	asked := slices.ContainsFunc(a.Calls, func(x state.AlertCall) bool { return x.From == self && x.To == from })
@@ -73,9 +73,8 @@ func (c *Change) sendToAsked(a state.Alert, s fusion.Site) {
 	c.sendAlertAbout(a, c.AnswerID(state.AlertRef(a.ID)+" up"), about, to)
 }
 
-// spreadAlert sends an alert's new state to the sites that asked this site or were asked by it. It also goes
-// to the sharers, unless byGroup says that it came through the group, so they have it already. from is the
-// site that told us, or 0 if the change was made here.
+// spreadAlert sends an alert's new state to the sites that asked us or were asked by us, and to the sharers unless the
+// news came through the group (byGroup). from is the site that told us, or 0 if the change was made here.
 func (c *Change) spreadAlert(a state.Alert, from fusion.Site, byGroup bool) {
 	self, sharers := c.Self().Number, c.Sharers(a.Group)
 	if others := state.Without(sharers, from); !byGroup && len(others) > 0 {
@@ -107,8 +106,7 @@ func (c *Change) spreadAlert(a state.Alert, from fusion.Site, byGroup bool) {
 	}
 }
 
-// tellCalls sends the calls of an alert to all sites concerned, except the site that they came from (0:
-// none).
+// tellCalls sends an alert's calls to all sites concerned, except the one that they came from, if any.
 func (c *Change) tellCalls(a state.Alert, from fusion.Site) {
 	self := c.Self().Number
 	to := []fusion.Site{a.Unit.Site()}
@@ -160,8 +158,10 @@ func (c *Change) takeCalls(x callsOp, o *op.Op, _ uint64) error {
 	if !there {
 		return state.ErrWaits{Ref: state.AlertRef(x.Alert)} // apply the op once the alert has come
 	}
-	if !c.aboveOrBelow(o.Origin) && !a.CallsInvolve(o.Origin) && a.Unit.Site() != o.Origin && !c.mayHaveHosted(a, o.Origin) {
-		return fusion.E(fusion.NotAllowed, "not_concerned", "site %d has nothing to do with alert %s", o.Origin, a.ID)
+	from := o.Origin
+	concerned := c.aboveOrBelow(from) || a.CallsInvolve(from) || a.Unit.Site() == from || c.mayHaveHosted(a, from)
+	if !concerned {
+		return fusion.E(fusion.NotAllowed, "not_concerned", "site %d has nothing to do with alert %s", from, a.ID)
 	}
 	if len(x.Calls) > state.MaxCalls {
 		return refuse.Bad("bad_calls", "at most %d sites are asked to take an alert", state.MaxCalls)
@@ -181,9 +181,9 @@ func (c *Change) takeCalls(x callsOp, o *op.Op, _ uint64) error {
 	a = c.followCalls(before, a)
 	c.answerWokenCopies(before, a)
 	c.saveAlert(a)
-	// In the tree, every sharer would otherwise write to the site that is in trouble.
+	// In the tree, a mere sharer doesn't pass calls on, or all sharers would write to the site that is in trouble.
 	if self := c.Self().Number; state.EscalatesAt(c, a, self) || !state.TreeOf(c).Members.Has(a.Unit.Site()) {
-		c.tellCalls(a, o.Origin)
+		c.tellCalls(a, from)
 	}
 	return nil
 }
@@ -208,8 +208,8 @@ func addCall(all []state.AlertCall, x state.AlertCall) ([]state.AlertCall, bool)
 // callsAgain repeats an alert's calls when a site has lost them. They go to all sites concerned.
 func (c *Change) callsAgain(a state.Alert, _ fusion.Site) { c.tellCalls(a, 0) }
 
-// News of an alert follows its calls from site to site, and would stop at one that has died. So in a tree, the unit's
-// own site also tells each site that was asked, and so does the site that takes or ends it.
+// News of an alert follows its calls from site to site, and would stop at a site that has died. So in a tree, every
+// asked site is also told directly: by the unit's own site, and by the site that takes or ends the alert.
 
 // askedByOthers is askedMembers for one of our own alerts, and empty for any other.
 func (c *Change) askedByOthers(a state.Alert) []fusion.Site {
@@ -234,14 +234,13 @@ func (c *Change) askedMembers(a state.Alert) []fusion.Site {
 	return asked.And(state.TreeOf(c).Members).List()
 }
 
-// hadBy reports whether a site has confirmed any call.
-func hadBy(a state.Alert, s fusion.Site) bool {
+func hasConfirmedCall(a state.Alert, s fusion.Site) bool {
 	return slices.ContainsFunc(a.Calls, func(x state.AlertCall) bool { return x.To == s && x.Had })
 }
 
 // isDirectNews reports whether a site's op only keeps us up to date, and is no further call.
 func (c *Change) isDirectNews(a state.Alert, from fusion.Site) bool {
-	return from == a.Unit.Site() && hadBy(a, c.Self().Number) && state.TreeOf(c).Members.Has(from)
+	return from == a.Unit.Site() && hasConfirmedCall(a, c.Self().Number) && state.TreeOf(c).Members.Has(from)
 }
 
 // followCalls sends the latest state of one of our alerts to the sites that others have newly asked to take it. Once
@@ -252,7 +251,7 @@ func (c *Change) followCalls(before, a state.Alert) state.Alert {
 			c.sendToAsked(a, s)
 		}
 		for i, x := range a.Calls {
-			a.Calls[i].Had = x.Had || (x.To == s && hadBy(a, s))
+			a.Calls[i].Had = x.Had || (x.To == s && hasConfirmedCall(a, s))
 		}
 	}
 	return a
@@ -260,14 +259,15 @@ func (c *Change) followCalls(before, a state.Alert) state.Alert {
 
 // lacksLatestPress reports whether a member's op about one of our alerts has an outdated text or place.
 func (c *Change) lacksLatestPress(a state.Alert, x state.AlertOp, from fusion.Site) bool {
-	a.Text = addLines(x.Text, a.Text) // it may have more lines than we, after our restore
+	a.Text = addLines(x.Text, a.Text) // after our restore, the op may have lines that we lost
 	return len(a.Gathered) > 0 && state.TreeOf(c).Members.Has(from) &&
 		!sameTextAndPlace(a, state.Alert{Text: x.Text, Lat: x.Lat, Lon: x.Lon})
 }
 
 // tellsOutcome reports whether a member's op only says that an alert for which we were asked is taken or cleared.
 func (c *Change) tellsOutcome(a state.Alert, x state.AlertOp, from fusion.Site) bool {
-	return (x.AckedAt != 0 || x.ClearedAt != 0) && hadBy(a, c.Self().Number) && state.TreeOf(c).Members.Has(from)
+	takenOrCleared := x.AckedAt != 0 || x.ClearedAt != 0
+	return takenOrCleared && hasConfirmedCall(a, c.Self().Number) && state.TreeOf(c).Members.Has(from)
 }
 
 // returnAlerts sends a site below us its open alerts after it was restored from a backup, which may lack them.
@@ -291,14 +291,14 @@ func (c *Change) isReturnedAlert(x state.AlertOp, from fusion.Site) bool {
 		slices.Contains(state.SitesAbove(c, self), from)
 }
 
-// takeLostPresses adds to one of our open alerts the text and location that we lost by restoring a backup.
+// takeLostPresses restores the text and place of our open alert from x, which a site above returns after our restore.
 func (c *Change) takeLostPresses(a state.Alert, x state.AlertOp, from fusion.Site) state.Alert {
 	restore := c.LastRestore()
 	above := state.Alert{Text: x.Text, Lat: x.Lat, Lon: x.Lon}.Mended()
 	if a.State == state.AlertCleared || a.Raised >= restore.At {
 		return a
 	}
-	if a.Pressed >= restore.At {
+	if a.Pressed >= restore.At { // pressed again since the restore, so our place is the newer one
 		a.Text = addLines(above.Text, a.Text)
 		if a.State == state.AlertRaised && !sameTextAndPlace(a, above) { // we may have forgotten that we had asked that site
 			c.sendToAsked(a, from)
@@ -308,7 +308,7 @@ func (c *Change) takeLostPresses(a state.Alert, x state.AlertOp, from fusion.Sit
 	if isOlder := above.Text != a.Text && strings.HasPrefix(a.Text, above.Text); isOlder {
 		return a
 	}
-	// Without new words, only a single press shows that our place is the older one.
+	// If the texts are equal, the returned place is known to be newer only if we have seen no further press.
 	if above.Lat != nil && (above.Text != a.Text || a.Presses == 0) {
 		a.Lat, a.Lon = above.Lat, above.Lon
 	}
@@ -321,8 +321,8 @@ func (c *Change) aboveOrBelow(s fusion.Site) bool {
 	return slices.Contains(state.SitesAbove(c, self), s) || slices.Contains(state.SitesAbove(c, s), self)
 }
 
-// MayIntroduce reports whether the sender may introduce unknown units of their home site. That site must lie
-// below the sender in the tree, or be unknown. Nobody may speak for a site that was cut out.
+// MayIntroduce reports whether sender may tell us of unknown units that belong to the site home. That site must be
+// unknown here, or lie below the sender and still be enrolled.
 func (c *Change) MayIntroduce(sender, home fusion.Site) bool {
 	if sender.Terminal() || home == c.Self().Number {
 		return false

@@ -17,8 +17,8 @@ import (
 )
 
 // The parent site keeps a quiet copy of each alert that nobody has taken, and shows it to nobody. The copy "sounds",
-// that is, becomes an alert there, if its site falls silent or asks the parent to take it. The sender's side comes
-// first here.
+// that is, becomes an alert at the parent, if the alert's site falls silent or asks the parent to take it. The
+// functions up to answerWokenCopies run at the alert's site, the others at its parent.
 
 // CopySubject declares quiet copies. A copy needs no retention, since it soon ends or becomes an alert.
 func CopySubject() Subject {
@@ -88,7 +88,7 @@ func (c *Change) copyTarget(a state.Alert) fusion.Site {
 	return parent.Site
 }
 
-// sendCopy sends the alert while it is untaken, and afterwards only who has dealt with it.
+// sendCopy sends the whole alert while it is untaken. Afterwards it sends only who took or cleared it, and when.
 func (c *Change) sendCopy(a state.Alert, parent fusion.Site) {
 	to, about := []fusion.Site{parent}, quietRef(a.ID)
 	x := state.AlertOp{Alert: a.ID, Unit: a.Unit, Raised: a.Raised, AckedAt: a.AckedAt, AckedBy: a.AckedBy,
@@ -105,12 +105,12 @@ func (c *Change) sendCopy(a state.Alert, parent fusion.Site) {
 	c.Send(c.copyLetter(a, op.AlertCopied, about), x, to)
 }
 
-// withLastFix adds the caller's last fix to a copy without a location. Sent as a fix, it would show at the parent at
-// once. Over a thin link it is left out, and askToTake sends it later.
+// withLastFix adds the caller's last fix to a copy that has no location. A separate fix op would show on the parent's
+// map at once. Over a thin link the fix is left out, and askToTake sends it later.
 func (c *Change) withLastFix(x state.AlertOp, parent fusion.Site) state.AlertOp {
 	f, known := kv.Get[state.Fix](c, table.Fix.Of(x.Unit))
 	if known && x.Lat == nil && !state.ThinNeighbours(c, c.Self().Number).Has(parent) {
-		note := "（位置是其" + warning.TimeInWords(time.UnixMilli(int64(f.At))) + "的最后定位）" // "(the last fix, of …)"
+		note := "（位置是其" + warning.TimeInWords(time.UnixMilli(int64(f.At))) + "的最后定位）" // "(last fix, from …)"
 		x.Lat, x.Lon, x.Text = &f.Lat, &f.Lon, state.AddLine(x.Text, note)
 	}
 	return x
@@ -151,13 +151,14 @@ func (c *Change) answerWokenCopies(before, a state.Alert) {
 	if a.Unit.Site() != self || a.State == state.AlertRaised {
 		return
 	}
+	// A parent that sounds a copy records a call from us, although we haven't asked it.
 	inOurName := func(x state.AlertCall) bool { return x.From == self && !before.CallsInvolve(x.To) }
 	if i := slices.IndexFunc(a.Calls, inOurName); i >= 0 {
 		c.sendToAsked(a, a.Calls[i].To)
 	}
 }
 
-// takeCopy keeps, updates or ends a copy. Once the alert sounds here, the op is ordinary news of it.
+// takeCopy keeps, updates or ends a copy. If the copy has become an alert here, the op updates that alert.
 func (c *Change) takeCopy(x state.AlertOp, o *op.Op, seq uint64) error {
 	if x.Unit.Site() != o.Origin || x.Group != 0 || x.Alert.IsZero() || x.Raised <= 0 {
 		return refuse.Bad("bad_alert", "a copy has an ID, a time and a unit of its sender, and no group")

@@ -73,7 +73,7 @@ func withPress(a state.Alert, press state.Alert) state.Alert {
 	return a
 }
 
-// addLines merges two versions of an alert's text: the later one, plus the earlier one's lines if there is room.
+// addLines merges two versions of an alert's text. It returns only the later one if both together are too long.
 func addLines(earlier, later string) string {
 	if strings.HasPrefix(later, earlier) || len(earlier)+len(later) >= state.MaxText {
 		return later
@@ -128,7 +128,6 @@ func (c *Change) keepHelpers(old, next fusion.ID) {
 	}
 }
 
-// closeAsReplaced closes an alert, and notes which one replaces it.
 func (c *Change) closeAsReplaced(a state.Alert, next fusion.ID) state.Alert {
 	a.State, a.ClearedAt, a.ClearedBy, a.Result, a.Into = state.AlertCleared, c.At(), "system", pressedAgain, next
 	if a.OfZone() {
@@ -142,12 +141,12 @@ func (c *Change) closeAsReplaced(a state.Alert, next fusion.ID) state.Alert {
 
 const zoneAlertedAgain = "危险区有新情况，已并入新的告警" // "news from the zone; merged into a new alert"
 
-// unseenBeforeEnd applies when an untaken alert is cleared without saying which press was seen last. A press this
-// shortly before counts as unseen: other sites aren't told of a press without news, and a console delays the command.
+// unseenBeforeEnd applies when an untaken alert is cleared without naming the last press seen. A press within this time
+// before the end counts as unseen: other sites aren't told of a press without news, and a console delays the command.
 const unseenBeforeEnd = state.Millis(60_000)
 
-// clearSeenPresses clears an alert. Older programs can't say which press they saw last, so that isn't required.
-// Instead, a press that has only just come raises the alert anew.
+// clearSeenPresses clears an alert. Older programs can't name the last press that their user saw. For them, a press
+// that has only just come raises the alert anew.
 func (c *Change) clearSeenPresses(x state.AlertChange) error {
 	before, _ := kv.Get[state.Alert](c, table.Alert.OfID(x.ID))
 	if err := c.clearAlert(x); err != nil {
@@ -163,17 +162,17 @@ func (c *Change) clearSeenPresses(x state.AlertChange) error {
 	return nil
 }
 
-// keepLaterPress raises an alert anew if another site took or cleared it without having seen its latest press:
-// before that was made, or while it was on its way.
+// keepLaterPress raises an alert anew if another site took or cleared it without having seen its latest press: either
+// the press came later, or the news of it hadn't arrived there yet (onItsWay).
 func (c *Change) keepLaterPress(before, a state.Alert, onItsWay bool) {
 	acted := cmp.Or(a.AckedAt, a.ClearedAt)
 	if a.AckedAt == 0 && len(a.Gathered) > 0 && state.IsUpgraded(c) {
 		acted -= unseenBeforeEnd
 	}
-	if before.State != state.AlertRaised || a.State == state.AlertRaised || (a.Pressed <= acted && !onItsWay) {
-		return
+	justTakenOrCleared := before.State == state.AlertRaised && a.State != state.AlertRaised
+	if justTakenOrCleared && (a.Pressed > acted || onItsWay) {
+		c.raiseAnew(a)
 	}
-	c.raiseAnew(a)
 }
 
 // raiseAnew opens an alert for the latest press of one that was taken or cleared.
@@ -185,8 +184,9 @@ func (c *Change) raiseAnew(a state.Alert) {
 	c.replaceAlert(a, next, c.OpID("pressed again "+a.ID.String()))
 }
 
-// takePress applies a further press that another site reports, and passes it on to the sites that we have asked. A site
-// that has asked us is believed only if the unit's own site hasn't asked us too, since that one may know more.
+// takePress applies a further press that another site reports, and passes it on to the sites that we have asked. The
+// unit's home site is always believed. Another site is believed only if it has asked us to take the alert, and we don't
+// hear from the home site, by a call or through the alert's group.
 func (c *Change) takePress(before state.Alert, x state.AlertOp, from fusion.Site) state.Alert {
 	self, home := c.Self().Number, before.Unit.Site()
 	askedUs := func(s fusion.Site) bool {
@@ -195,18 +195,19 @@ func (c *Change) takePress(before state.Alert, x state.AlertOp, from fusion.Site
 	if c.isReturnedAlert(x, from) {
 		return c.takeLostPresses(before, x, from)
 	}
-	if from != home && (!askedUs(from) || askedUs(home) || before.Group != 0) {
+	believed := from == home || (askedUs(from) && !askedUs(home) && before.Group == 0)
+	if !believed {
 		return before
 	}
-	if overtaken := x.Text != before.Text && strings.HasPrefix(before.Text, x.Text); overtaken &&
-		state.TreeOf(c).Members.Has(home) {
+	outdated := x.Text != before.Text && strings.HasPrefix(before.Text, x.Text)
+	if outdated && state.TreeOf(c).Members.Has(home) {
 		return before
 	}
 	a := updatedBy(before, x)
 	if state.TreeOf(c).Members.Has(home) { // a restore there may have lost lines that we have
 		a.Text = addLines(before.Text, a.Text)
 	}
-	if !sameTextAndPlace(a, before) && state.IsUpgraded(c) { // so that an end here must have seen it
+	if !sameTextAndPlace(a, before) && state.IsUpgraded(c) { // an end made here must then name this press
 		a.Presses = max(a.Presses, 1) + 1
 	}
 	for _, call := range a.Calls {
@@ -239,13 +240,13 @@ const succeedsWithin = state.Millis(5 * 60_000)
 // see the old one end, and would believe that all is well until the new one has climbed.
 func (c *Change) repeatCalls(a, old state.Alert) {
 	self, calls := c.Self().Number, len(a.Calls)
-	further := c.askedByOthers(old)
+	askedByOthers := c.askedByOthers(old)
 	for _, x := range append(c.leftOutAbove(a, old), old.Calls...) {
-		if (x.From != self && !slices.Contains(further, x.To)) || a.CallsInvolve(x.To) {
-			continue
+		hadOldAlert := x.From == self || slices.Contains(askedByOthers, x.To)
+		if hadOldAlert && !a.CallsInvolve(x.To) {
+			a.Calls, _ = addCall(a.Calls, state.AlertCall{From: self, To: x.To, At: c.At()})
+			c.sendToAsked(a, x.To)
 		}
-		a.Calls, _ = addCall(a.Calls, state.AlertCall{From: self, To: x.To, At: c.At()})
-		c.sendToAsked(a, x.To)
 	}
 	if len(a.Calls) > calls {
 		c.saveAlert(a)
@@ -281,7 +282,7 @@ func (c *Change) predecessorOf(a state.Alert) (found state.Alert) {
 	return found
 }
 
-// reopenTakenAt raises our alerts anew that were taken at a site which is now cut out: nobody there will help.
+// reopenTakenAt raises our alerts anew that were taken at a site which is cut out (revoked): it will send no help.
 func (c *Change) reopenTakenAt(s fusion.Site) {
 	for _, a := range state.OpenAlerts(c) {
 		takenThere := a.State == state.AlertAcknowledged && strings.HasSuffix(a.AckedBy, state.ForeignName("", s))

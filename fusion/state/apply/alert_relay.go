@@ -49,7 +49,8 @@ func (c *Change) sendAlertAbout(a state.Alert, id fusion.ID, about string, to []
 		Raised: a.Raised, AckedAt: a.AckedAt, AckedBy: a.AckedBy, AckedPos: a.AckedPos,
 		ClearedAt: a.ClearedAt, ClearedBy: a.ClearedBy}
 	x.Zone = c.zoneField(a, to)
-	if a.First != 0 && len(state.Without(to, state.TreeOf(c).Members.List()...)) == 0 {
+	allInTree := func() bool { return len(state.Without(to, state.TreeOf(c).Members.List()...)) == 0 }
+	if a.First != 0 && allInTree() {
 		x.First = a.First
 	}
 	x.Carries = c.carriedCode(a, to)
@@ -65,8 +66,9 @@ func (c *Change) sendAlertAbout(a state.Alert, id fusion.ID, about string, to []
 	letter := ledger.Letter{About: about, Op: op.Op{ID: id, Type: op.AlertChanged, Precedence: uint8(level),
 		Lifetime: c.UrgentLife(), Exercise: a.Exercise}}
 	// Only members of the tree get a short text for thin links: at other sites it would replace the whole one.
-	if brief := briefText(a); brief != a.Text && len(state.Without(to, state.TreeOf(c).Members.List()...)) == 0 {
-		if whole := letter; a.State == state.AlertRaised {
+	if brief := briefText(a); brief != a.Text && allInTree() {
+		if a.State == state.AlertRaised {
+			whole := letter
 			whole.Op.ID, whole.About, whole.FastOnly = id.Derive("whole"), about+"/whole", true
 			c.Send(whole, x, to) // first, since the text of a taken alert no longer changes
 		}
@@ -94,7 +96,8 @@ func (c *Change) takeAlert(x state.AlertOp, o *op.Op, _ uint64) error {
 	a, there := kv.Get[state.Alert](c, table.Alert.OfID(x.Alert))
 	// An alert that has climbed has no group at the sites above.
 	otherGroup := a.Group != x.Group && a.Group != 0 && x.Group != 0
-	otherUnit := a.Unit != x.Unit && a.Unit.Undialled() == x.Unit.Undialled() // older sites know only a spokesperson
+	// To older sites, a person without a number to dial appears under another unit's number, the spokesperson's.
+	otherUnit := a.Unit != x.Unit && a.Unit.Undialled() == x.Unit.Undialled()
 	if there && (otherUnit || otherGroup) {
 		return refuse.Conflict("other_alert", "alert %s is another one here", x.Alert)
 	}
@@ -105,20 +108,22 @@ func (c *Change) takeAlert(x state.AlertOp, o *op.Op, _ uint64) error {
 		}
 	}
 	if a.Unit != x.Unit && x.Unit.Undialled() && x.Unit.Site() == o.Origin && a.Unit.Site() == o.Origin {
-		a.Unit = x.Unit // we got it from the spokesperson before our upgrade
+		a.Unit = x.Unit // before our upgrade, the alert came under the spokesperson's number
 		c.saveAlert(a)
 	}
 	c.mergeAlert(a, there, x, o.Origin)
 	return nil
 }
 
-// checkAlertSender checks that a site may send ops about an alert. An alert with a group needs a site that
-// shares it. One without a group has climbed: then any site may speak for its own unit.
+// checkAlertSender checks that a site may send ops about an alert. If the op names a group, the site must share it.
 func (c *Change) checkAlertSender(x state.AlertOp, from fusion.Site) error {
 	if x.Group == 0 {
 		a, there := kv.Get[state.Alert](c, table.Alert.OfID(x.Alert))
+		if !there {
+			return nil // newForeignAlert checks the sender of a new alert
+		}
 		itsOwn := x.Unit.Site() == from && (a.Unit.Site() == from || a.Unit.Undialled() == x.Unit.Undialled())
-		if there && !a.CallsInvolve(from) && !itsOwn && !c.aboveOrBelow(from) && !c.mayHaveHosted(a, from) { // newForeignAlert checks new ones
+		if concerned := a.CallsInvolve(from) || itsOwn || c.aboveOrBelow(from) || c.mayHaveHosted(a, from); !concerned {
 			return fusion.E(fusion.NotAllowed, "not_shared", "site %d has nothing to do with alert %s", from, x.Alert)
 		}
 		return nil
@@ -175,7 +180,6 @@ func (c *Change) newForeignAlert(x state.AlertOp, o *op.Op) (state.Alert, error)
 // a unit's first one is accepted, up to maxFirstAlerts.
 const maxFirstAlerts = 2000
 
-// checkAlertLimit refuses a new alert from a site that has reached its limit.
 func (c *Change) checkAlertLimit(from fusion.Site, unit fusion.Number) error {
 	found := kv.Keys(c, table.AlertOpen.Key(), kv.NoLimit)
 	if len(found) < state.MaxAlerts {
@@ -266,8 +270,8 @@ func (c *Change) alertAgain(a state.Alert, dest fusion.Site) {
 	}
 }
 
-// sendPlaceholderUnit sends other sites a unit in place of one of ours that doesn't exist. They would
-// otherwise wait for the unit, and never show its alert.
+// sendPlaceholderUnit sends other sites a made-up unit if an alert's unit doesn't exist here. They would otherwise wait
+// for the unit, and never show its alert.
 func (c *Change) sendPlaceholderUnit(n fusion.Number, sites []fusion.Site) {
 	if n.Site() != c.Self().Number || n == state.DutyRoom(n) || kv.Has(c, table.Unit.Of(n)) {
 		return

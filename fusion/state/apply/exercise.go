@@ -89,7 +89,6 @@ func (c *Change) saveExercise(x state.Exercise) {
 	c.Emit("exercise", x.ID.String(), x)
 }
 
-// endExercise ends an exercise if it is the present one.
 func (c *Change) endExercise(k state.IDKey) error {
 	c.Target = k.ID.String()
 	if k.ID.IsZero() || kv.IDAt(c, state.CurrentExerciseKey()) != k.ID {
@@ -113,7 +112,7 @@ func (c *Change) closeExercise() {
 	}
 }
 
-// followMark begins or ends an exercise when a change of the site sets its mark directly. No gateway takes part in it.
+// followMark begins or ends an exercise when an edit of the site sets its mark directly. No gateway takes part then.
 func (c *Change) followMark(before, after string) error {
 	if before == after || !c.Follows(MarkBeginsExercise) {
 		return nil

@@ -9,34 +9,35 @@ import (
 // cleanUpExercise ends what an exercise has left open. Alerts that people raised stay: one of them may be
 // real, and be the very reason for the end.
 func (c *Change) cleanUpExercise(x state.Exercise) {
-	target := c.Target // clearAlert overwrites the audit entry's target
+	target := c.Target // EndAlert overwrites the audit entry's target
 	for _, id := range scriptedAlerts(c, x.ID) {
 		if c.Roomy() { // the command may still write more
 			c.EndAlert(id, state.EndedWithExercise)
 		}
 	}
 	c.Target = target
-	var last []func()
+	var afterOrders []func()
 	for _, cleanUp := range c.Rules.On.ExerciseCleanUp {
-		last = append(last, cleanUp(c, x))
+		afterOrders = append(afterOrders, cleanUp(c, x))
 	}
 	c.endOrdersOf(x)
-	for _, finish := range last {
+	for _, finish := range afterOrders {
 		finish()
 	}
 }
 
-// endOrdersOf calls an exercise's orders off.
+// endOrdersOf calls off an exercise's orders that are still being called or in force. An order is stored as a RollCall.
 func (c *Change) endOrdersOf(x state.Exercise) {
 	for _, k := range state.SortedKeysOnce(append(state.OpenRollCallKeys(c),
 		state.StandingKeys(c, state.StandingOrdersKey())...)) {
 		r, _ := kv.Get[state.RollCall](c, k)
-		switch {
-		case r.Exercise != x.Name || !(r.IsOpenOrder() || r.Stands(c.At())):
-		case c.Roomy():
+		if mustEnd := r.Exercise == x.Name && (r.IsOpenOrder() || r.Stands(c.At())); !mustEnd {
+			continue
+		}
+		if c.Roomy() {
 			c.endWithExercise(r)
-		default:
-			c.tendSoon(r.ID)
+		} else {
+			c.tendSoon(r.ID) // leaves the call-off to the next Expire command
 		}
 	}
 }

@@ -22,13 +22,13 @@ func (c *Change) markAlert(a *state.Alert) {
 	isOutside := a.IsOutside(exercise) || c.SaidNoExercise(a.Unit) || IsPartnersUnit(c, a.Unit)
 	takesPart := !isOutside && !c.BeforeExercise(c.pressedAt(*a))
 	if !state.IsUpgraded(c) {
-		c.markAsPlay(a, takesPart)
+		c.markAsPlay(a, takesPart) // the previous release's rule
 		return
 	}
-	cameMarked := a.Exercise != a.OwnMark()
+	losesMark := a.Exercise != a.OwnMark()
 	a.Exercise = a.OwnMark()
 	a.Text = c.WithLateNote(a.Text, a.Exercise, c.pressedAt(*a))
-	if cameMarked || (goesOn && takesPart && a.Exercise == "") {
+	if losesMark || (goesOn && takesPart && a.Exercise == "") {
 		a.Text = c.WithMayBeRealNote(a.Text)
 	}
 	if goesOn && a.Exercise == "" && c.hasMarkedDrawings(a.Unit) {
@@ -150,8 +150,8 @@ func (c *Change) WithMayBeRealNote(text string) string {
 
 func octetsOf(text string) int { return len(text) }
 
-// withNote appends a note to a text whose size is limited to MaxText. If it doesn't fit, some words give way. The
-// text's end stays, since it may have earlier notes.
+// withNote appends a note to a text whose size is limited to MaxText. If the note doesn't fit, characters are cut from
+// the middle. The text's end stays, since it may have earlier notes.
 func (c *Change) withNote(text, note string, size func(string) int) string {
 	const gap, keptAtEnd = "……", 200 // characters
 	switch {
@@ -171,35 +171,34 @@ func (c *Change) withNote(text, note string, size func(string) int) string {
 	return string(characters[:cut]) + end
 }
 
-// markOfOrder returns the mark of a new roll-call or order.
 func (c *Change) markOfOrder() string {
 	return c.Self().Exercise
 }
 
-// markOfIncident returns the mark of a new incident. One that is opened from a real message, alert, call or order is
-// real during an exercise too.
+// markOfIncident returns the mark of a new incident. An incident that is opened from a real message, alert, call or
+// order is real during an exercise too.
 func (c *Change) markOfIncident(o state.IncidentOpening) string {
 	present := c.Self().Exercise
 	if present == "" {
 		return present
 	}
 	id, _ := fusion.ParseID(o.Key)
-	var actual bool
+	var isReal bool
 	switch o.Kind {
 	case state.MessageItem:
 		m, there := kv.Get[state.Message](c, table.Message.OfID(id))
-		actual = there && m.Exercise == ""
+		isReal = there && m.Exercise == ""
 	case state.AlertItem:
 		a, there := kv.Get[state.Alert](c, table.Alert.OfID(id))
-		actual = there && a.Exercise == ""
+		isReal = there && a.Exercise == ""
 	case state.CallItem:
 		r, there := kv.Get[state.CallRecord](c, table.Call.OfID(id))
-		actual = o.RealCall || (there && r.Exercise == "")
+		isReal = o.RealCall || (there && r.Exercise == "")
 	case state.OrderItem:
 		r, there := state.FindRollCall(c, id)
-		actual = there && r.Exercise == ""
+		isReal = there && r.Exercise == ""
 	}
-	if actual {
+	if isReal {
 		return ""
 	}
 	return present
@@ -230,8 +229,7 @@ func (c *Change) HasRealAlert(unit fusion.Number) bool {
 	})
 }
 
-// denialKey holds the ID of the last exercise in which a unit wrote a denial. Denials share the table of
-// plans, under the tag "D".
+// denialKey holds the ID of the last exercise in which a unit wrote a denial. It borrows the table of plans.
 func denialKey(unit fusion.Number) kv.Key { return table.Plan.Named("D").Number(unit) }
 
 // BelieveDenial remembers a unit's denial, and makes its marked alerts real, except those that the exercise's
@@ -303,7 +301,7 @@ func (c *Change) inEndedExercise(at state.Millis) (within bool) {
 	kv.Scan(c, table.ExerciseTime.Key(), nil, kv.Descending, func(k kv.Key, _ []byte) bool {
 		x, _ := kv.Get[state.Exercise](c, state.ExerciseKey(k.LastID()))
 		within = x.Began <= at && at < x.Ended
-		return at < x.Began
+		return at < x.Began // go on to the exercise before it
 	})
 	return within
 }
