@@ -93,7 +93,6 @@ func (c *Change) CarriageKeys(message fusion.ID) []kv.Key {
 	return append(kv.Keys(c, table.Carriage.OfID(message), kv.NoLimit), kv.Keys(c, table.WideCarriage.OfID(message), 1)...)
 }
 
-// carriedTo lists the sites to which a message was sent.
 func (c *Change) carriedTo(message fusion.ID) []fusion.Site {
 	var sites tree.Set
 	w, _ := kv.Get[state.WideCarriage](c, table.WideCarriage.OfID(message))
@@ -119,7 +118,8 @@ func (c *Change) tellMessageRefused(o *op.Op) (told bool) {
 	return told
 }
 
-// awaitsLostRecipient reports whether a message that waits here has most likely lost its recipient.
+// awaitsLostRecipient reports whether a message waits for a group that will most likely never come: one of its
+// recipients has ended, or isn't shared with its site any more. awaited names what the op waits for.
 func (c *Change) awaitsLostRecipient(o *op.Op, awaited string) bool {
 	if o.Type != op.MessageSent {
 		return false
@@ -133,7 +133,7 @@ func (c *Change) awaitsLostRecipient(o *op.Op, awaited string) bool {
 	})
 }
 
-// isLostHere reports whether a number of ours can no longer get a site's messages.
+// isLostHere reports whether a number of ours is unknown, or is a group that isn't shared with the site from.
 func (c *Change) isLostHere(n fusion.Number, from fusion.Site) bool {
 	if n.Site() != c.Self().Number {
 		return false
@@ -152,7 +152,8 @@ func (c *Change) passOnForeign(m *state.Message, from fusion.Site) bool {
 	lost := m.To[i]
 	readers := c.DutyReaders(lost)
 	wasGroup := state.FormerNameOf(c, lost) != "" || state.KindOf(c, lost) == "group"
-	if matters := m.NeedsDesk() || (m.IsUrgent() && wasGroup); !matters || len(readers) == 0 {
+	mustBeRead := m.NeedsDesk() || (m.IsUrgent() && wasGroup)
+	if !mustBeRead || len(readers) == 0 {
 		return false
 	}
 	m.To, m.DutyRoom, m.PassedOn = c.FitReaders(readers, state.MaxRecipients), true, true
@@ -171,7 +172,7 @@ func (c *Change) withdrawRefusal(o *op.Op) {
 // toldRefusedKey marks a message that we have reported as refused, but that still waits here for its recipient.
 func toldRefusedKey(o *op.Op) kv.Key { return table.Circular.Named("x").Site(o.Origin).ID(o.ID) }
 
-// noteRefusal records a site's refusal, or its withdrawal.
+// noteRefusal records that another site won't show our message, or that it shows it after all.
 func (c *Change) noteRefusal(x missedOp, by fusion.Site) {
 	if x.Carriage != state.RefusedThere && x.Carriage != state.Arrived {
 		return

@@ -33,19 +33,20 @@ func CircularSubject() Subject {
 	}
 }
 
-// route assigns each site that still lacks a circular to the neighbour that leads there now, and sends parcels for the
-// sites whose neighbour has changed. The sites in again get it once more, unless a parcel for them is still waiting.
+// route assigns each site that still lacks a circular to the neighbour that leads there, and sends parcels for the
+// sites whose neighbour has changed. The sites in again get it once more, unless a parcel for them is still waiting, or
+// their link is thin and has carried it recently.
 func (c *Change) route(h *state.HeldCircular, again tree.Set) {
 	before := h.Branches
 	h.Branches = c.branchesFor(h.Pending().Or(again), h)
 	c.withdrawParcels(h, before)
 	var due []op.Branch
-	thin, thinRests := state.ThinNeighbours(c, c.Self().Number), h.ThinAt <= c.At() && c.At() < h.ThinAt+thinRepeat
+	thin, crossedRecently := state.ThinNeighbours(c, c.Self().Number), c.crossedThinLinkRecently(h)
 	for _, b := range h.Branches {
 		fresh := b.For.Minus(op.BranchOf(before, b.Via))
 		if ledger.Waits(c, b.Via, state.ParcelRef(h.ID)) {
 			state.SetIf(&fresh, b.For, !fresh.Empty()) // the new parcel replaces the waiting one
-		} else if !thin.Has(b.Via) || !thinRests {
+		} else if !thin.Has(b.Via) || !crossedRecently {
 			fresh = fresh.Or(b.For.And(again))
 		}
 		if !fresh.Empty() && c.mayPass(h, b.Via) {
@@ -55,6 +56,10 @@ func (c *Change) route(h *state.HeldCircular, again tree.Set) {
 	}
 	c.sendParcel(h, c.vouchOnThinLinks(h, thin, due), ledger.Letter{FastOnly: h.Own != nil && h.Own.FastOnly})
 	c.copyForSticks(h)
+}
+
+func (c *Change) crossedThinLinkRecently(h *state.HeldCircular) bool {
+	return h.ThinAt <= c.At() && c.At() < h.ThinAt+thinRepeat
 }
 
 // branchesFor groups sites by the neighbour that leads to them. If the circular may not go to that neighbour, a site
@@ -67,7 +72,7 @@ func (c *Change) branchesFor(sites tree.Set, h *state.HeldCircular) (branches []
 	thin := state.ThinNeighbours(c, c.Self().Number)
 	for s := range sites.All() {
 		via := next.Get(s)
-		if thin.Has(s) && slices.Contains(h.Path, via) { // that site has turned to us, since its own link is silent
+		if thin.Has(s) && slices.Contains(h.Path, via) { // via has turned to us, since its own link to s is silent
 			via = s
 		}
 		set := byVia[via]
@@ -81,7 +86,7 @@ func (c *Change) branchesFor(sites tree.Set, h *state.HeldCircular) (branches []
 			delete(byVia, via)
 		}
 	}
-	for _, b := range append(slices.Clip(h.Branches), op.Branch{For: blocked}) {
+	for _, b := range append(slices.Clip(h.Branches), op.Branch{For: blocked}) { // the rest get Via 0: no route
 		byVia[b.Via], blocked = byVia[b.Via].Or(b.For.And(blocked)), blocked.Minus(b.For)
 	}
 	for _, via := range slices.Sorted(maps.Keys(byVia)) {
@@ -132,7 +137,8 @@ func (c *Change) sendParcel(h *state.HeldCircular, branches []op.Branch, letter 
 func (c *Change) saveHeld(h *state.HeldCircular, due state.Millis) {
 	c.Delete(table.CircularDue.At(int64(h.Due), h.ID))
 	if len(h.Branches) > 0 || !h.Reached.Empty() {
-		if h.Due = due; h.Ends != 0 {
+		h.Due = due
+		if h.Ends != 0 {
 			h.Due = min(due, c.At()+c.Moment().Until(h.Ends))
 		}
 		c.Save(state.HeldCircularsKey().ID(h.ID), h)

@@ -21,7 +21,7 @@ const (
 	firstRepeat = state.Millis(60_000)
 	// aloneRepeat is the longest pause while some site has the circular only on a node without a quorum.
 	aloneRepeat = 15 * firstRepeat
-	// thinRepeat is the least pause before it crosses a thin link again, where its acks may take that long.
+	// thinRepeat is the least pause before a circular crosses a thin link again, since acks may take that long.
 	thinRepeat = 60 * firstRepeat
 	// circularLife is when a circular without a lifetime is given up. Definitions, call-offs and orders that
 	// are still in force are never given up.
@@ -58,13 +58,16 @@ func (c *Change) review(h *state.HeldCircular) {
 	c.tellReached(h)
 	h.Came = min(h.Came, c.At())
 	age := c.Moment().Since(h.Came)
-	switch stays := h.Own != nil && (h.Own.Stays || (age > circularLife && c.isOfStandingOrder(h.Own))); {
-	case (h.Ends != 0 && c.Moment().Until(h.Ends) <= 0) || (age > circularLife && !stays):
+	tooOld := age > circularLife
+	neverGivenUp := h.Own != nil && (h.Own.Stays || (tooOld && c.isOfStandingOrder(h.Own)))
+	lifetimeOver := h.Ends != 0 && c.Moment().Until(h.Ends) <= 0
+	switch {
+	case lifetimeOver || (tooOld && !neverGivenUp):
 		c.abandon(h, h.Pending(), ledger.Expired)
 		c.saveHeld(h, 0)
 	case h.Own != nil:
 		c.abandon(h, h.Pending().And(c.CutOutSites()), ledger.Evicted)
-		if age > circularLife { // definitions wait for every member, but not for a site that has left for good
+		if tooOld { // a definition waits for every site in the tree, but not for one that has left for good
 			c.abandon(h, h.Pending().Minus(state.TreeOf(c).Listed).Minus(c.FarOrphans()), ledger.Expired)
 		}
 		c.route(h, h.Pending())
@@ -91,6 +94,7 @@ func (c *Change) isOfStandingOrder(x *state.OwnCircular) bool {
 	return r.Stands(c.At()) && state.IsUpgraded(c)
 }
 
+// abandon gives a circular up for some sites. If it carries a message of ours, its sender is shown why.
 func (c *Change) abandon(h *state.HeldCircular, sites tree.Set, why ledger.Fate) {
 	if h.Own != nil {
 		c.carryAll(h.Own.Message, sites.Minus(h.Own.Alone), why)
@@ -108,17 +112,18 @@ func (c *Change) CutOutSites() (sites tree.Set) {
 
 // forgetPassed stops holding a circular for the sites whose neighbour has taken its parcel.
 func (c *Change) forgetPassed(h *state.HeldCircular, age state.Millis) {
-	if h.ThinAt <= c.At() && c.At() < h.ThinAt+thinRepeat { // or each of the author's repetitions would cross again
+	if c.crossedThinLinkRecently(h) { // if we forgot that, each of the author's repetitions would cross again
 		return
 	}
 	var passed tree.Set
 	for _, b := range h.Branches {
-		if age >= keepPassedDown && b.Via == 0 || age >= keepPassed && b.Via != 0 &&
-			!ledger.Waits(c, b.Via, state.ParcelRef(h.ID)) {
+		longWithoutRoute := b.Via == 0 && age >= keepPassedDown
+		takenByNeighbour := b.Via != 0 && age >= keepPassed && !ledger.Waits(c, b.Via, state.ParcelRef(h.ID))
+		if longWithoutRoute || takenByNeighbour {
 			passed = passed.Or(b.For)
 		}
 	}
-	if age < keepPassedDown && h.AckTo != 0 {
+	if age < keepPassedDown && h.AckTo != 0 { // the sites below may still send their acks through us
 		passed = passed.Minus(state.TreeOf(c).Subtree(c.Self().Number, passed))
 	}
 	h.Drop(passed)
@@ -136,6 +141,7 @@ func (c *Change) rerouteCirculars() {
 func (a *adoption) hurryCirculars(rekeyed tree.Set) {
 	forgetful := rekeyed.Or(tree.SetOf(slices.Collect(maps.Keys(a.restored))...))
 	newWay := !slices.Equal(a.built.Above(a.site), a.before.Above(a.site))
+	// A forgetful site passed circulars on only if there are sites below it.
 	if (newWay || !a.built.Subtrees(forgetful).Minus(forgetful).Empty()) && kv.Any(a, state.HeldCircularsKey()) {
 		a.Set(hurryingKey(), kv.Present)
 		a.rerouteCirculars()
@@ -163,7 +169,10 @@ func (c *Change) continueRerouting() {
 			h.Own.Tries = 0
 			c.route(&h, h.Pending())
 			c.saveHeld(&h, min(h.Due, c.At()+firstRepeat))
-		} else if c.route(&h, tree.Set{}); !slices.Equal(before, h.Branches) || h.Parcels != parcels {
+			continue
+		}
+		c.route(&h, tree.Set{})
+		if !slices.Equal(before, h.Branches) || h.Parcels != parcels {
 			c.saveHeld(&h, h.Due)
 		}
 	}

@@ -125,8 +125,8 @@ func (c *Change) giveUp(h *state.HeldCircular, sites tree.Set) {
 	c.withdrawParcels(h, before)
 }
 
-// A site that is restored from a backup has lost circulars that it had confirmed. Its roll tells every author so, and
-// each sends it the present state of their subjects.
+// A site that is restored from a backup has lost circulars that it had confirmed. Every author learns of the restore
+// from that site's roll, its signed statement to the tree, and sends the present state of those circulars' subjects.
 
 // backupMargin allows for the difference between two sites' clocks.
 const backupMargin = state.Millis(3600_000)
@@ -141,7 +141,7 @@ type sentCircular struct {
 // repetition is the progress of sending the subjects of all sentCirculars again to some sites.
 type repetition struct {
 	Sites           tree.Set     `cbor:"1,keyasint"`
-	Next            []byte       `cbor:"2,keyasint"` // key
+	Next            []byte       `cbor:"2,keyasint"` // the key of the next sentCircular
 	Done            tree.Set     `cbor:"3,keyasint"` // the sites that have got Next already
 	Until           state.Millis `cbor:"4,keyasint"`
 	DefinitionsOnly bool         `cbor:"5,keyasint,omitempty"`
@@ -150,7 +150,7 @@ type repetition struct {
 func (c *Change) noteSent(h *state.HeldCircular, to tree.Set) {
 	k := table.CircularSent.At(int64(h.Own.Noted), h.ID)
 	old, _ := kv.Get[sentCircular](c, k)
-	if !kv.Any(c, state.RepetitionsKey()) { // one that is under way must still find it
+	if !kv.Any(c, state.RepetitionsKey()) { // a repetition that is under way must still find the old key
 		c.Delete(k)
 	}
 	h.Own.Noted = c.At()
@@ -169,7 +169,8 @@ func (c *Change) repeatCirculars(sites tree.Set, since state.Millis, definitions
 
 func (c *Change) continueRepetition() {
 	for _, k := range kv.Keys(c, state.RepetitionsKey(), 1) {
-		if x, _ := kv.Get[repetition](c, k); c.repeat(&x) {
+		x, _ := kv.Get[repetition](c, k)
+		if finished := c.repeat(&x); finished {
 			c.Delete(k)
 		} else {
 			c.Save(k, x)
@@ -185,12 +186,18 @@ func (c *Change) repeat(x *repetition) (finished bool) {
 		return len(keys) <= circularsAtOnce
 	})
 	for i, k := range keys {
-		if x.Next = k; bytes.Compare(k, end) >= 0 {
+		x.Next = k
+		if bytes.Compare(k, end) >= 0 {
 			break
 		}
 		sent, _ := kv.Get[sentCircular](c, k)
-		if i == circularsAtOnce || ((sent.Definition || !x.DefinitionsOnly) && !c.repeatOne(x, sent)) {
+		if i == circularsAtOnce {
 			return false
+		}
+		if sent.Definition || !x.DefinitionsOnly {
+			if sentToAll := c.repeatOne(x, sent); !sentToAll {
+				return false
+			}
 		}
 		x.Done = tree.Set{}
 	}

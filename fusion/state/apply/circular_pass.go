@@ -81,7 +81,7 @@ type circularAck struct {
 	Circular fusion.ID
 	Origin   fusion.Site
 	Sites    tree.Set
-	Heard    *state.HeardOp // they have a burst instead: see AddHeard
+	Heard    *state.HeardOp // set if the sites confirm a burst, not a circular: see AddHeard
 }
 
 type acksOp struct {
@@ -91,8 +91,8 @@ type acksOp struct {
 // maxCircularAcks limits the acks in one op.
 const maxCircularAcks = 32
 
-// addReached notes sites that have received another site's circular, and saves it. The merged ack is queued as soon as
-// all reachable sites below have answered.
+// addReached notes the sites that have received another site's circular, and saves the circular. The merged ack is
+// queued as soon as all reachable sites below have answered.
 func (c *Change) addReached(h *state.HeldCircular, sites tree.Set) {
 	due := c.At() + ackDelay
 	if !h.Reached.Empty() {
@@ -146,16 +146,17 @@ func (c *Change) takeCircularAcks(x acksOp, o *op.Op, _ uint64) error {
 	self, province := c.Self().Number, state.TreeOf(c)
 	for _, t := range x.Acks {
 		t.Sites = province.Subtree(o.Origin, t.Sites)
-		if c.hasLostRevocations(o) { // it may have believed a stolen site
+		if c.hasLostRevocations(o) { // the sender may have believed a stolen site below it
 			t.Sites = t.Sites.And(tree.SetOf(o.Origin))
 		}
 		switch h, held := state.HeldOf(c, t.Circular); {
-		case c.FromCopy(o):
+		case c.FromCopy(o): // ignored: the sender is a second instance of its site (lineage_hear.go)
 		case t.Heard != nil && (t.Origin == self || province.Within(o.Origin, self)):
 			c.AddHeard(*t.Heard, t.Origin, t.Sites)
 		case h.Own != nil:
-			c.confirmCircular(h, t.Sites.Minus(c.noteAlone(h, t.Sites, o)))
-		case !province.Within(o.Origin, self):
+			alone := c.noteAckWithoutQuorum(h, t.Sites, o)
+			c.confirmCircular(h, t.Sites.Minus(alone))
+		case !province.Within(o.Origin, self): // ignored: we pass on only the acks of sites below us
 		case held:
 			c.addReached(h, t.Sites)
 		case t.Origin != self:
@@ -174,8 +175,9 @@ func (c *Change) hasLostRevocations(o *op.Op) bool {
 	return len(roll.Revoked) > 0 && ledger.Newer(o.Incarnation, roll.Incarnation)
 }
 
-// noteAlone returns an ack's sender if that is a node without a quorum. The circular is shown as arrived there.
-func (c *Change) noteAlone(h *state.HeldCircular, sites tree.Set, ack *op.Op) (alone tree.Set) {
+// noteAckWithoutQuorum returns an ack's site if the ack is from a node without a quorum. The message shows as arrived
+// there, but the circular is still repeated, since that node may die.
+func (c *Change) noteAckWithoutQuorum(h *state.HeldCircular, sites tree.Set, ack *op.Op) (alone tree.Set) {
 	if c.IsProvisionalSender(ack.Incarnation) {
 		alone = tree.SetOf(ack.Origin).And(sites).And(h.Pending())
 		c.carryAll(h.Own.Message, alone.Minus(h.Own.Alone), ledger.Arrived)
@@ -205,7 +207,8 @@ func deferredAckKey(message *op.Op) kv.Key {
 	return table.Circular.Named("w").Site(message.Origin).ID(message.ID)
 }
 
-// mayConfirm reports whether a circular's op can be acknowledged now.
+// mayConfirm reports whether a circular's op can be acknowledged at once. If it is a message that still waits here,
+// mayConfirm stores the ack for sendDeferredAck.
 func (c *Change) mayConfirm(o *op.Op, h *state.HeldCircular) bool {
 	o = o.Inside()
 	if o.Type != op.MessageSent || kv.Has(c, table.Message.OfID(o.ID)) {
@@ -216,7 +219,7 @@ func (c *Change) mayConfirm(o *op.Op, h *state.HeldCircular) bool {
 		ack := circularAck{Circular: h.ID, Origin: h.Origin, Sites: tree.SetOf(c.Self().Number)}
 		c.Save(deferredAckKey(o), deferredAck{To: h.AckTo, Ack: ack})
 	}
-	return x.Object // retention has deleted it since
+	return x.Object // true if the message was accepted, and retention has deleted it since
 }
 
 func (c *Change) sendDeferredAck(message *op.Op) {
@@ -237,8 +240,8 @@ func (c *Change) AddsUpHeard(b state.Burst, s state.CarriageState) bool {
 
 func addsUp(s state.CarriageState) bool { return s == state.HeardLive || s == state.HeardLate }
 
-// AddHeard notes that some sites have a burst of origin. If this site is lost before it passes them on, those
-// sites stay shown as not having heard the burst.
+// AddHeard notes that some sites have heard a burst from the site origin. If our site is lost before it passes that on,
+// those sites stay shown as not having heard the burst.
 func (c *Change) AddHeard(x state.HeardOp, origin fusion.Site, sites tree.Set) {
 	if !addsUp(x.State) || sites.Empty() {
 		return

@@ -69,8 +69,8 @@ func (c *Change) setFix(f state.Fix) error {
 		return nil
 	}
 	if !state.TreeOf(c).Members.Has(self.Number) {
-		// We are outside the tree, so all our fixes must be fed again when we rejoin. That starts by itself only if the
-		// sites above us have changed, and we may get the same parent.
+		// We are outside the tree, so all our fixes must be fed again when we rejoin. Ask for that here: it starts by
+		// itself only if the sites above us change, and we may get the same parent.
 		c.renewFixesLater()
 	}
 	sites := c.sitesSeeingUnit(f.Unit)
@@ -95,7 +95,7 @@ func (c *Change) fixOpID(f state.Fix) fusion.ID {
 
 func (c *Change) saveFix(f state.Fix) (fresh bool) {
 	old, there := kv.Get[state.Fix](c, table.Fix.Of(f.Unit))
-	if wrongClock := c.FromWrongClock(old.At); there && old.At >= f.At && !wrongClock {
+	if there && old.At >= f.At && !c.FromWrongClock(old.At) {
 		return false
 	}
 	c.Save(table.Fix.Of(f.Unit), f)
@@ -103,8 +103,7 @@ func (c *Change) saveFix(f state.Fix) (fresh bool) {
 	return true
 }
 
-// sitesSeeingUnit lists the other sites that may see a unit's location: they share one of its groups, or get its
-// open alert.
+// sitesSeeingUnit lists the other sites that may see a unit's location: they share its groups, or get its open alert.
 func (c *Change) sitesSeeingUnit(unit fusion.Number) []fusion.Site {
 	groups := kv.Keys(c, table.Membership.Of(unit), kv.NoLimit)
 	all := c.sitesAlerted(unit)
@@ -114,7 +113,7 @@ func (c *Change) sitesSeeingUnit(unit fusion.Number) []fusion.Site {
 	return c.EnrolledPeers(all)
 }
 
-// takeFix applies the location of another site's unit. A site above that one may send it up with an alert.
+// takeFix applies the location of another site's unit. With a climbing alert, a site between us may send it up too.
 func (c *Change) takeFix(x fixOp, o *op.Op, _ uint64) error {
 	t, home := state.TreeOf(c), x.Unit.Site()
 	fromBelow := t.Within(o.Origin, c.Self().Number)

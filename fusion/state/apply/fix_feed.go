@@ -33,7 +33,7 @@ func (c *Change) ownSharedFix(f state.Fix, sites []fusion.Site) (x state.SharedF
 	return state.SharedFix{Fix: f, Audience: audience, Urgent: HasOpenAlert(c, f.Unit), Signer: self}, true
 }
 
-// feedFix replaces a unit's fix in the feed, unless that is as new.
+// feedFix puts a unit's fix into the feed, unless the fix that is there is at least as new.
 func (c *Change) feedFix(x state.SharedFix) {
 	unit := x.Fix.Unit
 	if old, there := kv.Get[state.FedFix](c, state.FedFixKey(unit)); there {
@@ -115,7 +115,7 @@ func (c *Change) takeFixNews(x state.FixNews) error {
 }
 
 // beyondFeed picks from sites those that need a fix as an op: the neighbours that no batch reaches, and, while the unit
-// has an open alert, such sites further above too.
+// has an open alert, such sites further above too. Batches cross only fast links that carry our own frames (framed).
 func (c *Change) beyondFeed(unit fusion.Number, sites []fusion.Site) []fusion.Site {
 	routes, framed, far := state.RoutesOf(c), state.FramedSites(c), state.FarSites(c)
 	linked := state.LinksOf(c, c.Self().Number).Fast
@@ -144,7 +144,7 @@ const (
 
 func (c *Change) renewFixesLater() { c.Delete(kv.Keys(c, state.FixRenewalKey(), 1)...) }
 
-// renewFixesFor is called when the sites of a group change.
+// renewFixesFor feeds our fixes again if a site above us has begun to share a group that has members.
 func (c *Change) renewFixesFor(group fusion.Number, before, now []fusion.Site) {
 	isNew := func(s fusion.Site) bool { return slices.Contains(now, s) && !slices.Contains(before, s) }
 	if slices.ContainsFunc(state.TreeOf(c).Above(c.Self().Number), isNew) && kv.Any(c, table.Member.Of(group)) {
@@ -167,18 +167,20 @@ func (c *Change) renewFixes() {
 		return len(fixes) < renewedAtOnce
 	})
 	for _, f := range fixes {
-		if x.Next = f.Unit + 1; c.At()-f.At < catchUpLife {
+		x.Next = f.Unit + 1
+		if c.At()-f.At < catchUpLife {
 			c.renewFix(f)
 		}
 	}
 	x.Done = len(fixes) < renewedAtOnce
+	// Our people with undialled IDs are in a second range of keys, after the numbers of all sites.
 	if first := fusion.NewUndialled(self, 1); x.Done && x.Next < first && state.HighestUndialled(c) >= first {
 		x.Done, x.Next = false, first
 	}
 	c.Save(state.FixRenewalKey(), x)
 }
 
-// renewFix keeps the fix's former audience, since only a larger one replaces it at other sites.
+// renewFix keeps the fix's former audience: other sites replace an equally old fix only if its audience is larger.
 func (c *Change) renewFix(f state.Fix) {
 	x, shared := c.ownSharedFix(f, c.sitesSeeingUnit(f.Unit))
 	if !shared {

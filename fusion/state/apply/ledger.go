@@ -23,7 +23,7 @@ func (c *Change) Ledger() *ledger.Ledger {
 		HLC: c.Cmd.HLC, At: c.Cmd.At, Jumps: c.Cmd.Jumps, Forwarding: &c.Counters.Transit}
 }
 
-// Send sends an op to other sites, directly or as a circular. It skips sites that are unknown or cut out.
+// Send sends an op to other sites, directly or as a circular. It skips sites that are unknown or cut out (revoked).
 func (c *Change) Send(l ledger.Letter, payload any, to []fusion.Site) {
 	if to = c.sendBySpokesperson(l, payload, c.addressees(to)); len(to) == 0 {
 		return
@@ -71,12 +71,13 @@ func (h host) Apply(o *op.Op, seq uint64, note string) ledger.Outcome {
 	var author fusion.Site
 	if seq&op.CircularBit != 0 {
 		author = o.Origin
+		// If another site's circular has used this ID, the op gets a derived one, so that it isn't taken for a repeat.
 		if other := c.usedByOtherSite(o); other.Origin != 0 && !other.Object {
 			cmd.ID = o.ID.Derive(state.SiteName(author))
 		}
 	}
 	if _, done := storedResult(c, c.Counters, cmd); done {
-		return ledger.Outcome{} // it came before, under another number
+		return ledger.Outcome{} // the op came before, under another sequence number
 	}
 	verdict := c.verdictOnOp(o, note)
 	cmd.Verdicts = forOp(verdict, cmd.ID, o)
@@ -87,8 +88,10 @@ func (h host) Apply(o *op.Op, seq uint64, note string) ledger.Outcome {
 		err = state.ErrWaits{Ref: versionRef(state.VersionOf(c) + 1)}
 	}
 	if waits := (state.ErrWaits{}); errors.As(err, &waits) {
-		if c.awaitsLostRecipient(o, waits.Ref) && c.tellMessageRefused(o) {
-			c.Set(toldRefusedKey(o), kv.Present)
+		if c.awaitsLostRecipient(o, waits.Ref) {
+			if told := c.tellMessageRefused(o); told {
+				c.Set(toldRefusedKey(o), kv.Present)
+			}
 		}
 		return ledger.Outcome{Waits: waits.Ref, Note: string(verdict)}
 	}

@@ -66,8 +66,7 @@ func (c *Change) takeRivals(x rivalsOp, o *op.Op, seq uint64) error {
 	return nil
 }
 
-// chooseIncarnation carries out an administrator's choice. If it is about our own site, it goes to the sites that have
-// reported rivals.
+// chooseIncarnation applies an administrator's choice. For our own site, it tells the sites that reported rivals.
 func (c *Change) chooseIncarnation(x state.IncarnationChoice) error {
 	c.Target = state.SiteName(x.Site) + ": " + state.IncarnationText(x.Incarnation)
 	self := c.Self()
@@ -110,8 +109,8 @@ func (c *Change) settleLineage(x state.IncarnationChoice) error {
 	return nil
 }
 
-// takeChoice applies the decision that a site's own administrator has made. A copy has the site's keys, so only
-// the followed incarnation is believed.
+// takeChoice applies the decision of a site's own administrator. Only the followed incarnation is believed, since a
+// restored copy of the site has the same keys.
 func (c *Change) takeChoice(x choiceOp, o *op.Op, _ uint64) error {
 	if state.LineageOf(c, o.Origin).Followed != o.Incarnation {
 		return fusion.E(fusion.NotAllowed, "not_followed", "incarnation %s doesn't speak for site %d",

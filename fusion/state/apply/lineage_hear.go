@@ -67,7 +67,7 @@ func (c *Change) applyHearing(h state.IncarnationHearing) {
 		c.probe(h.Site)
 	case state.ChangeOver:
 		action = "peer.incarnation"
-		// If it was displaced only by a higher number, it is the original, and the previous one a copy.
+		// If the heard incarnation had lost only to a higher number, it is the original, and the previous one a copy.
 		original := l.LostOnlyByNumber(h.Incarnation, c.At())
 		c.follow(h.Site, &l, h.Incarnation, state.Replaced)
 		l.Original = original
@@ -117,8 +117,8 @@ func (c *Change) LastOp(s fusion.Site) state.Described {
 	return state.Described{Incarnation: own, Seq: ledger.LastNumber(c, s, own)}
 }
 
-// probe sends a site an op that every release knows. Its acknowledgement shows which incarnation is alive, and
-// which ops that incarnation lacks. The op just says our site's name and place.
+// probe sends a site our name and place, an op that every release knows. Its acknowledgement shows which incarnation is
+// alive, and which ops that incarnation lacks.
 func (c *Change) probe(s fusion.Site) {
 	if !c.IsTerminal() {
 		c.tellSite([]fusion.Site{s})
@@ -143,8 +143,8 @@ func (c *Change) noteAckIncarnation(a *op.Ack) bool {
 	l := state.LineageOf(c, a.By)
 	switch state.MeaningOf(c, a) {
 	case state.AckAlive:
-		// An acknowledgement doesn't show whether the followed incarnation is alive too. If its author is a
-		// known one, assume so: a successor that has served for long must not be displaced by a mere letter.
+		// An acknowledgement doesn't show whether the followed incarnation is alive too. Assume so if we know the
+		// author already: a late letter from an old incarnation must not displace its successor.
 		alsoFollowed := l.Knows(a.ByIncarnation) && !c.IsTerminal()
 		c.applyHearing(state.IncarnationHearing{Site: a.By, Incarnation: a.ByIncarnation, AlsoFollowed: alsoFollowed})
 	case state.AckDoubtful:
