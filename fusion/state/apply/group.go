@@ -133,15 +133,16 @@ func (c *Change) deleteGroup(k state.NumberKey) error {
 	return nil
 }
 
-// dropGroup deletes a group and what depends on it. The group must not be in a patch. A large group
-// stays until later commands have removed its members.
+// dropGroup deletes a group, which must not be in a patch. A large one stays until later commands have emptied it.
 func (c *Change) dropGroup(n fusion.Number) {
 	c.Rules.On.GroupEnding.Run(c, n)
 	c.unshare(n)
 	c.dropOverlay(n)       // our edit of it, if it is another site's group
 	c.dropRequests(n, nil) // all other sites' requests to edit it
-	if (c.isLarge(n) || state.IsEnding(c, n)) && c.endInParts(n) {
-		return
+	if c.isLarge(n) || state.IsEnding(c, n) {
+		if unfinished := c.endInParts(n); unfinished {
+			return
+		}
 	}
 	c.cancelSweep(n)
 	c.forgetMemberSets(n) // what sites have told one another of its members
@@ -235,7 +236,8 @@ func (c *Change) dropMember(group, unit fusion.Number) {
 	c.Delete(table.Membership.Of(unit).Number(group))
 	c.tellTerminalLeft(group, unit)
 	c.EmitDeleted("member", memberName(group, unit))
-	if unit.Site() != c.Self().Number && state.KindOf(c, unit) == "" { // it was unnamed, and this was its last group
+	// We may know another site's unit only by number, as a member. It then disappears with its last group.
+	if unit.Site() != c.Self().Number && state.KindOf(c, unit) == "" {
 		c.EmitDeleted("unit", unit.String())
 	}
 }

@@ -47,7 +47,7 @@ type answerOp struct {
 	Note     string        `cbor:"4,keyasint,omitempty"`
 }
 
-// editCopy turns a change of another site's group into an overlay, and asks the home site for it. If the
+// editCopy turns a change of another site's group into an overlay, and sends it to the home site as a request. If the
 // group is our own, it does nothing and done is false.
 func (c *Change) editCopy(g, old state.Group) (done bool, err error) {
 	if !kv.Has(c, table.Copy.Of(g.Number)) {
@@ -72,7 +72,7 @@ func (c *Change) editCopy(g, old state.Group) (done bool, err error) {
 	return true, nil
 }
 
-// sendEdit sends an edit or its withdrawal to the home site. A later one replaces an earlier one.
+// sendEdit sends an edit or its withdrawal to the home site. The op replaces an earlier one that still waits.
 func (c *Change) sendEdit(o state.Overlay, withdrawn bool) {
 	id := o.Request
 	if withdrawn {
@@ -84,10 +84,10 @@ func (c *Change) sendEdit(o state.Overlay, withdrawn bool) {
 }
 
 // saveCopy stores the definition of another site's group that applies here.
-func (c *Change) saveCopy(g state.Group) { c.storeCopy(c.keepAssignment(g)) }
+func (c *Change) saveCopy(g state.Group) { c.storeCopy(c.keepLocalFields(g)) }
 
-// keepAssignment completes a definition from another site with the fields that each site sets itself.
-func (c *Change) keepAssignment(g state.Group) state.Group {
+// keepLocalFields completes a definition from another site with the fields that each site sets itself.
+func (c *Change) keepLocalFields(g state.Group) state.Group {
 	old, _ := kv.Get[state.Group](c, table.Group.Of(g.Number))
 	g.DispatchersAssign, g.Alert = old.DispatchersAssign, old.Alert
 	return g
@@ -124,8 +124,7 @@ func (c *Change) defineCopy(g state.Group) {
 	c.saveCopy(g)
 }
 
-// takeRequest stores another site's edit of one of our groups. A site's latest request for a group replaces
-// earlier ones.
+// takeRequest stores another site's edit of one of our groups, in place of that site's earlier request.
 func (c *Change) takeRequest(x editOp, o *op.Op, _ uint64) error {
 	g, seen := groupFields(x.Wanted), groupFields(x.Seen)
 	self := c.Self()
@@ -157,8 +156,7 @@ func (c *Change) saveRequest(r state.GroupRequest) {
 	c.Emit("request", r.Group.String()+"/"+state.SiteName(r.Site), r)
 }
 
-// answerRequest answers a request. If it is accepted, it becomes the group's definition at all sites that
-// share it.
+// answerRequest accepts or refuses a request. An accepted one becomes the group's definition at all its sites.
 func (c *Change) answerRequest(a state.RequestAnswer) error {
 	c.Target = a.Group.String() + "/" + state.SiteName(a.Site)
 	if err := state.CheckLabel("note", a.Note); err != nil {
@@ -176,7 +174,7 @@ func (c *Change) answerRequest(a state.RequestAnswer) error {
 	r.State, r.Note, r.Answered, r.AnswerAt = state.EditRefused, a.Note, c.Cmd.By, c.At()
 	if a.Accept {
 		r.State = state.EditAccepted
-		if err := c.adoptEdit(c.keepAssignment(r.Wanted)); err != nil {
+		if err := c.adoptEdit(c.keepLocalFields(r.Wanted)); err != nil {
 			return err
 		}
 	}
@@ -231,7 +229,7 @@ func (c *Change) takeAnswer(x answerOp, o *op.Op, _ uint64) error {
 	return nil
 }
 
-// endOverlay withdraws an edit that has no answer yet, or removes one that has.
+// endOverlay withdraws an edit that the home site hasn't answered yet, or removes the record of an answered one.
 func (c *Change) endOverlay(x state.OverlayEnd) error {
 	c.Target = x.Group.String()
 	o, there := kv.Get[state.Overlay](c, state.OverlayKey(x.Group))

@@ -44,7 +44,7 @@ func (c *Change) noteFormerMember(group, unit fusion.Number) {
 		return
 	}
 	u, _ := state.UnitOrUnnamed(c, unit)
-	if u.Revoked || !c.Roomy() { // the removal itself must not fail for its size
+	if u.Revoked || !c.Roomy() { // skip the note rather than make the removal exceed the write limit
 		return
 	}
 	f := state.FormerMember{Group: group, Unit: unit, Name: u.Label(), Left: c.At(),
@@ -54,10 +54,10 @@ func (c *Change) noteFormerMember(group, unit fusion.Number) {
 	}
 }
 
-// hasRoomForEndOf reports whether the command may still write enough records to note all of a group's members
-// as former ones. A group of MaxMembersAtOnce fits only if the command has made at most otherWrites so far.
+// hasRoomForEndOf reports whether the command's write limit still allows noting all of a group's members as former
+// ones. A large group needn't fit, since it ends in parts, and one without urgent messages notes nobody.
 func (c *Change) hasRoomForEndOf(group fusion.Number) bool {
-	const writesEach, otherWrites = 2, 200
+	const writesEach, otherWrites = 2, 200 // a group of MaxMembersAtOnce fits after at most otherWrites
 	members, _ := kv.Get[int](c, table.MemberCount.Of(group))
 	fits := c.Len()+writesEach*members <= writesEach*state.MaxMembersAtOnce+otherWrites
 	return c.Roomy() && (fits || c.isLarge(group) || !kv.Has(c, urgentMessagesKey(group)))

@@ -33,7 +33,7 @@ func (c *Change) unitsOf(group, from fusion.Number, limit int) (units []fusion.N
 	return units[:min(len(units), limit)]
 }
 
-// sweepLater adds work to a group's sweep, which starts again.
+// sweepLater adds work to a group's sweep, which then starts again at the first member.
 func (c *Change) sweepLater(group fusion.Number, x state.MemberSweep) {
 	k := state.SweepsKey().Number(group)
 	old, _ := kv.Get[state.MemberSweep](c, k)
@@ -48,24 +48,25 @@ func (c *Change) cancelSweep(group fusion.Number) {
 // continueSweep goes on with the first group that has work left.
 func (c *Change) continueSweep() {
 	for _, k := range kv.Keys(c, state.SweepsKey(), 1) {
-		switch x, _ := kv.Get[state.MemberSweep](c, k); {
-		case !c.Roomy():
-		case x.Ending:
+		x, _ := kv.Get[state.MemberSweep](c, k)
+		if !c.Roomy() {
+			return
+		}
+		if x.Ending {
 			c.LeavePatch(k.LastNumber())
 			c.dropGroup(k.LastNumber())
-		default:
+		} else {
 			c.sweep(k.LastNumber(), x)
 		}
 	}
 }
 
-// sweep does the next part of a group's sweep, or finishes it.
 func (c *Change) sweep(group fusion.Number, x state.MemberSweep) {
 	units := c.unitsOf(group, x.Next, sweptAtOnce)
 	sharers := tree.SetOf(c.Sharers(group)...)
 	left, to := x.Left.Minus(sharers), x.SendTo.And(sharers).List()
 	if len(units) == 0 {
-		// The parts have later revisions, so this replaces only what the sites had before them.
+		// This empty full list has an older revision than the parts, so it deletes only what the sites had before them.
 		c.sendMembers(membersOp{Group: group, Revision: x.Revision, Whole: true}, to)
 		c.cancelSweep(group)
 		return
@@ -101,7 +102,7 @@ func (c *Change) endInParts(group fusion.Number) bool {
 		x = state.MemberSweep{Ending: true}
 	}
 	units := c.unitsOf(group, x.Next, sweptAtOnce)
-	// Stop while there is room, or dropMember would skip noting former members.
+	// Stop at half of the write limit: beyond it, dropMember would skip noting former members.
 	for i := 0; i < len(units) && c.Roomy(); i++ {
 		if kv.Has(c, state.MemberKey(group, units[i])) {
 			c.dropMember(group, units[i])

@@ -101,9 +101,8 @@ func (c *Change) unshare(n fusion.Number) {
 	c.tellGroupGone(n, sites)
 }
 
-// A site may write into another site's group before we know that the home site shares it with them. Such an
-// op waits for the home site's definition, or it would be lost. It is refused if the home site has ended the
-// sharing.
+// A third site's op may name a group before we learn that the home site shares it with that site. Such an op waits for
+// the home site's definition, or it would be lost. It is refused if the home site has ended the sharing.
 
 // shareRef names what such an op waits for.
 func shareRef(group fusion.Number, s fusion.Site) string {
@@ -117,8 +116,7 @@ func unsharedKey(group fusion.Number, s fusion.Site) kv.Key {
 	return table.Edit.Named("x").Number(group).Site(s)
 }
 
-// awaitShare returns what an op must wait for if its site isn't known to share a group, or "" if there is
-// nothing to wait for.
+// awaitShare returns what an op must wait for if its site isn't known to share a group, or "" if waiting is useless.
 func (c *Change) awaitShare(group fusion.Number, origin fusion.Site) string {
 	if copied := kv.Has(c, table.Copy.Of(group)); !copied || group.Site() == origin {
 		return ""
@@ -146,7 +144,7 @@ func (c *Change) SharedWith(group fusion.Number, s fusion.Site) bool {
 	return state.SharedBy(c, group, s)
 }
 
-// groupRefs lists what waiting ops may go on after a group's definition: the group, and each site's share in it.
+// groupRefs names what a group's definition brings, for the ops that wait: the group, and each site's share in it.
 func groupRefs(o *op.Op) []string {
 	x, _ := state.OpPayload[state.GroupOp](o) // it was read when the op was applied
 	refs := []string{GroupRef(x.Number)}
@@ -156,7 +154,8 @@ func groupRefs(o *op.Op) []string {
 	return refs
 }
 
-// noteCutSharers stores the sites that were cut out of the subtrees of one of our groups, and reports any change.
+// noteCutSharers stores the sites that were cut out (revoked) from the subtrees that share one of our groups, but whose
+// people still count as recipients. It reports whether that set has changed.
 func (c *Change) noteCutSharers(group fusion.Number) bool {
 	var sites tree.Set
 	if x, follows := kv.Get[state.GroupSharing](c, state.SubtreeSharesKey().Number(group)); follows {
@@ -174,8 +173,8 @@ func (c *Change) noteCutSharers(group fusion.Number) bool {
 	return sites != before
 }
 
-// noteEmptied is called when a member leaves, and notes it if the member's site was once cut out of the tree. That
-// removes a site's people from groups, and an order mustn't count as confirmed until somebody has put them back.
+// noteEmptied notes when a member leaves whose site was once cut out of the tree. Cutting a site out removes its people
+// from groups, and an order mustn't count as confirmed until somebody has put them back.
 func (c *Change) noteEmptied(group, unit fusion.Number) {
 	s := unit.Site()
 	if s == c.Self().Number {

@@ -31,14 +31,15 @@ func expiredGroups(r kv.Source, now state.Moment, _ int) []state.Group {
 }
 
 func isOver(r kv.Source, g state.Group, now state.Moment) bool {
-	return (g.Kind == state.TemporaryGroup && endOfGroup(r, g, now) <= now.At) || state.IsEnding(r, g.Number)
+	timeIsUp := g.Kind == state.TemporaryGroup && endOfGroup(r, g, now) <= now.At
+	return timeIsUp || state.IsEnding(r, g.Number)
 }
 
 func (c *Change) hasEnded(g state.Group) bool {
 	return g.Kind == state.TemporaryGroup && g.Ends != 0 && endOfGroup(c, g, c.Moment()) <= c.At()
 }
 
-// endOfGroup returns when a temporary group ends by this site's clock. Its home site also tells of its end.
+// endOfGroup returns when a temporary group ends by this site's clock, allowing for jumps and for a late arrival.
 func endOfGroup(r kv.Source, g state.Group, now state.Moment) state.Millis {
 	if g.Ends == 0 {
 		return 0
@@ -57,10 +58,10 @@ func (c *Change) noteLateGroup(g state.Group, sent state.Millis) {
 	}
 }
 
-// keepGroupAfterOrder is twice the time for which an order is open.
+// keepGroupAfterOrder is twice the time for which an order's people are called.
 const keepGroupAfterOrder = state.Millis(3600e3)
 
-// prolongGroupsOf makes our temporary groups outlast a new order, since people answer it there.
+// prolongGroupsOf makes our temporary groups outlast a new order (stored as a RollCall), since people answer it there.
 func (c *Change) prolongGroupsOf(r state.RollCall) {
 	if !r.IsOrder() {
 		return

@@ -35,10 +35,13 @@ func (c *Change) sendWideGroup(x state.GroupOp, to []fusion.Site) {
 // sharers of our groups, or their neighbours would send them messages that they acknowledge but can't show.
 func (c *Change) olderFarSites() []fusion.Site {
 	t := state.TreeOf(c)
-	older := t.Listed.Minus(t.Members).Minus(c.FarOrphans()) // a new parent lists a site before it has its roll
+	// A site that its parent lists becomes a member with its first roll (signed list of children), which older releases
+	// never send. An orphan is left out, since its roll may just not have reached its new parent yet.
+	older := t.Listed.Minus(t.Members).Minus(c.FarOrphans())
 	return slices.DeleteFunc(older.List(), func(s fusion.Site) bool { return kv.Has(c, table.Peer.OfSite(s)) })
 }
 
+// keepOlderSharers stores the sites for which a group is meant, but which need an upgrade or a new server to get it.
 func (c *Change) keepOlderSharers(group fusion.Number, sites tree.Set) {
 	if k := state.OlderSharersKey(group); !sites.Empty() {
 		c.Save(k, sites)
@@ -83,7 +86,7 @@ func (c *Change) welcome(joined tree.Set) {
 	far, self := joined.And(state.FarSites(c)), c.Self().Number
 	for _, x := range state.Sharings(c) {
 		returning := joined.And(tree.SetOf(x.Sites...))
-		if !state.IsWide(x.Sites) { // neighbours have had all of such a group
+		if !state.IsWide(x.Sites) { // a neighbour has missed nothing of such a group, unless it has a new server
 			returning = returning.And(far.Or(rekeyed))
 		}
 		if !returning.Empty() {
@@ -101,7 +104,7 @@ func (c *Change) welcome(joined tree.Set) {
 	c.TellEnrolments()
 }
 
-// unblockSites releases the ops that wait for a prefix followed by the number of one of some sites.
+// unblockSites releases the waiting ops whose reference is prefix followed by the number of one of the sites.
 func (c *Change) unblockSites(prefix string, sites tree.Set) {
 	c.Ledger().UnblockLater(prefix, func(number string) bool {
 		s, _ := strconv.Atoi(number) // 0 is no site
@@ -129,17 +132,17 @@ func (c *Change) continueResharing() {
 	before := tree.SetOf(c.Sharers(g.Number)...)
 	sites := before
 	if x, follows := kv.Get[state.GroupSharing](c, state.SubtreeSharesKey().Number(g.Number)); follows {
-		// The sites below one that was cut out stay, and are named as not reached until they have a new parent.
+		// A site whose parent was cut out (revoked) stays a sharer, and shows as not reached until it has a new parent.
 		orphans := before.Minus(state.TreeOf(c).Listed).Minus(c.CutOutSites())
 		sites = tree.SetOf(append(x.Sites, c.subtreeSites(x)...)...).Or(orphans)
 	}
 	if sites != before {
 		c.setSharers(g, sites.List())
-	} else if c.noteCutSharers(g.Number) && returning.And(sites).Empty() {
-		c.TellGroup(g)
+	} else if changed := c.noteCutSharers(g.Number); changed && returning.And(sites).Empty() {
+		c.TellGroup(g) // with returning sites, it is sent below
 	}
 	if again := returning.And(sites).List(); len(again) > 0 && sites != before {
-		c.reshareLater(g.Number, returning)
+		c.reshareLater(g.Number, returning) // the returning sites are served by a later command
 	} else if len(again) > 0 {
 		c.TellGroup(g)
 		c.sendFullMemberList(g.Number, again)

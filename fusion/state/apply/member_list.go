@@ -50,8 +50,8 @@ func (c *Change) listMember(x *membersOp, unit fusion.Number) {
 	}
 }
 
-// applyFullList reports whether the home site's op is older than its last full list. If the op is a new full
-// list, it deletes what earlier ops have brought.
+// applyFullList deletes what the home site's earlier ops have brought, if x is a new full list. It returns true if x is
+// older than the last full list, and so must be ignored.
 func (c *Change) applyFullList(x membersOp, from state.Stamp) (stale bool) {
 	lastFullList, _ := kv.Get[state.Stamp](c, fullListStampKey(x.Group))
 	if from.Before(lastFullList) && !c.ofFormerServer(x.Group, lastFullList, from) {
@@ -126,8 +126,8 @@ func (c *Change) dropMembersOfSites(group fusion.Number, sites []fusion.Site) {
 	}
 }
 
-// forgetMemberSets deletes the sets of members of one of our groups, which is being deleted. For another site's
-// group they stay: some may be later than the deletion, and belong to a new sharing of the group.
+// forgetMemberSets deletes the MemberSets of one of our groups, which is being deleted. For another site's group they
+// stay: some may be later than the deletion, and belong to a new sharing of the group.
 func (c *Change) forgetMemberSets(group fusion.Number) {
 	if kv.Has(c, table.Copy.Of(group)) {
 		return

@@ -32,7 +32,7 @@ func (c *Change) moveMembers(x state.MembersMove) error {
 	if err == nil && x.To != 0 && len(x.LeftOut) > 0 {
 		err = c.addLeftOut(x.To, x.LeftOut)
 	}
-	c.Target = membersMoveAuditTarget(x) // each member's change has replaced it
+	c.Target = membersMoveAuditTarget(x) // each member's change has overwritten the target
 	return err
 }
 
@@ -65,8 +65,8 @@ func (c *Change) moveMember(unit fusion.Number, from, to state.Group) error {
 	return c.deleteMember(state.Member{Group: from.Number, Unit: unit})
 }
 
-// assignMember makes a unit a member. It takes its right to talk along, except to or from a broadcast group.
-// Its priority stays behind, since an administrator gave it for that group.
+// assignMember makes a unit a member. The unit keeps its right to talk, unless it moves to or from a broadcast group.
+// It loses its priority, since an administrator gave that for the old group.
 func (c *Change) assignMember(unit fusion.Number, from, to state.Group) error {
 	if m, there := kv.Get[state.Member](c, state.MemberKey(to.Number, unit)); there {
 		c.Emit("member", memberName(m.Group, unit), m) // tells the unit's phone where it was moved to

@@ -19,7 +19,7 @@ import (
 // namedEverywhere is the largest group, in members, whose names go to all its sites.
 const namedEverywhere = 200
 
-// namesAskedOp asks sites for the names of their people in a group, now and from now on.
+// namesAskedOp asks sites for the names of their people in a group, and of all who join later.
 type namesAskedOp struct {
 	Group fusion.Number `cbor:"1,keyasint"`
 }
@@ -31,10 +31,11 @@ func (c *Change) needingNames(group fusion.Number, sites []fusion.Site) []fusion
 	}
 	t, self := state.TreeOf(c), c.Self().Number
 	askers, _ := kv.Get[tree.Set](c, nameAskersKey(group))
-	mayLack := listedPast03(c, state.FarSites(c)).Minus(askers) // release 0.3 waits for each name
+	// Release 0.3 waits for each member's name, so only later releases can do without.
+	canDoWithout := listedPast03(c, state.FarSites(c)).Minus(askers)
 	return slices.DeleteFunc(slices.Clone(sites), func(s fusion.Site) bool {
 		near := t.Within(s, self) || t.Within(self, s) || t.Parents.Get(s) == t.Parents.Get(self)
-		return mayLack.Has(s) && !near && s != group.Site()
+		return canDoWithout.Has(s) && !near && s != group.Site()
 	})
 }
 
@@ -86,8 +87,9 @@ func (c *Change) askNamesCommand(k state.NumberKey) error {
 
 // askNames asks sites for the names of their members of a group. No site is asked twice.
 func (c *Change) askNames(group fusion.Number, sites tree.Set) {
-	asked, wanted := kv.Get[state.NamesAsked](c, state.NamesAskedKey(group))
-	if sites = sites.Minus(asked.Sites); wanted && sites.Empty() {
+	asked, askedBefore := kv.Get[state.NamesAsked](c, state.NamesAskedKey(group))
+	sites = sites.Minus(asked.Sites)
+	if askedBefore && sites.Empty() {
 		return
 	}
 	c.Save(state.NamesAskedKey(group), state.NamesAsked{Sites: asked.Sites.Or(sites)})
@@ -123,7 +125,7 @@ func (c *Change) askNameOfNewMember(group, unit fusion.Number) {
 	}
 }
 
-// askNameOnMap is called for a unit whose location somebody here looks at.
+// askNameOnMap asks for the name of a unit whose location is shown here, if we know only its number.
 func (c *Change) askNameOnMap(unit fusion.Number) {
 	if kv.Has(c, table.Unit.Of(unit)) || !c.Roomy() {
 		return
@@ -151,7 +153,6 @@ func (c *Change) takeNamesAsked(x namesAskedOp, o *op.Op, _ uint64) error {
 	return fusion.E(fusion.NotAllowed, "not_shared", "site %d does not share group %s", o.Origin, x.Group)
 }
 
-// forgetNames is called when a group ends here.
 func (c *Change) forgetNames(group fusion.Number) {
 	for _, k := range []kv.Key{nameAskersKey(group), state.NamesAskedKey(group)} {
 		if kv.Has(c, k) {

@@ -47,8 +47,7 @@ func (c *Change) sharedGroup(group fusion.Number) bool {
 		kv.Any(c, state.MemberSetsKey(group)) // it was shared, and may be again
 }
 
-// shareMember records that a unit was added here. This replaces all known additions, and is sent to the other
-// sites.
+// shareMember records an addition made here, in place of the unit's known additions, and tells the other sites.
 func (c *Change) shareMember(m state.Member) {
 	if !c.sharedGroup(m.Group) {
 		return
@@ -57,13 +56,12 @@ func (c *Change) shareMember(m state.Member) {
 		Priority: m.Priority}
 	x := c.replaceMember(m.Group, m.Unit, []state.MemberAdd{add})
 	x.Adds = []state.AddOp{opFor(add, m.Unit)}
-	if !c.batchMember(x) {
+	if batched := c.batchMember(x); !batched {
 		c.tellMembers(x, m.Group.Site())
 	}
 }
 
-// unshareMember records that a unit was removed here, with all its known additions, and tells the other
-// sites.
+// unshareMember records that a unit was removed here, with all its known additions, and tells the other sites.
 func (c *Change) unshareMember(group, unit fusion.Number) {
 	if !c.sharedGroup(group) {
 		return
@@ -115,14 +113,14 @@ func (c *Change) tellMembers(x membersOp, home fusion.Site) {
 	c.sendMembers(x, sites)
 }
 
-// sendMembers sends people with undialled IDs in an op of their own, so that an older site still accepts the others.
+// sendMembers puts people without a number to dial into an op of their own, so an older site still accepts the others.
 func (c *Change) sendMembers(x membersOp, sites []fusion.Site) {
 	undialled := x.only(true)
-	some := len(undialled.Adds)+len(undialled.Gone) > 0
-	if dialled := x.only(false); !some || dialled.Whole || len(dialled.Adds)+len(dialled.Gone) > 0 {
+	hasUndialled := len(undialled.Adds)+len(undialled.Gone) > 0
+	if dialled := x.only(false); !hasUndialled || dialled.Whole || len(dialled.Adds)+len(dialled.Gone) > 0 {
 		c.sendMembersOp(dialled, sites)
 	}
-	if some {
+	if hasUndialled {
 		c.sendMembersOp(undialled, sites)
 	}
 }
@@ -151,15 +149,15 @@ func (c *Change) sendMembersOp(x membersOp, sites []fusion.Site) {
 		Stays: true}, x, sites)
 }
 
-// takeMembers applies another site's additions and removals in a shared group. An addition may arrive before
-// or after its removal.
+// takeMembers applies another site's additions and removals. An addition may arrive before or after its removal.
 func (c *Change) takeMembers(x membersOp, o *op.Op, _ uint64) error {
 	if !kv.Has(c, table.Group.Of(x.Group)) || state.IsEnding(c, x.Group) {
 		return state.ErrWaits{Ref: GroupRef(x.Group)}
 	}
 	self := c.Self()
 	fromHome := x.Group.Site() == o.Origin
-	if state.TreeOf(c).Members.Has(o.Origin) && c.isLostHere(x.Group, o.Origin) { // it was cut out when its share ended
+	// The sender has missed the end of its share, since it was cut out (revoked) at that time. Tell it again.
+	if state.TreeOf(c).Members.Has(o.Origin) && c.isLostHere(x.Group, o.Origin) {
 		c.tellGroupGone(x.Group, []fusion.Site{o.Origin})
 		return nil
 	}
@@ -293,7 +291,7 @@ func (c *Change) settleMember(group, unit fusion.Number) {
 	c.Delete(memberWaitKey(unit, group))
 	c.saveMember(m, wasMember)
 	switch {
-	case wasMember:
+	case wasMember: // only its rights have changed
 	case unit.Site() == c.Self().Number: // another site has added one of our units
 		c.tellMemberUnits(group, []fusion.Number{unit}, c.Sharers(group))
 	case state.IsUnnamed(c, unit):
@@ -309,7 +307,7 @@ func (c *Change) SettleUnit(unit fusion.Number) {
 	}
 }
 
-// awaitEcho notes when we sent the home site an addition, which it should send back to all sharers.
+// awaitEcho notes when we sent the home site an addition. The home site should echo it to all sharers, including us.
 func (c *Change) awaitEcho(group fusion.Number) {
 	if k := state.UnechoedKey().Number(group); kv.Has(c, state.TreeKey()) && !kv.Has(c, k) {
 		c.Save(k, c.At())
