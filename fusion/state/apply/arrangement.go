@@ -36,8 +36,8 @@ func (c *Change) setArrangement(a state.Arrangement) error {
 		return nil
 	}
 	known := kv.Has(c, key)
-	if found := kv.Keys(c, state.ArrangementKey(a.User, ""), state.MaxArrangements); !known &&
-		len(found) >= state.MaxArrangements {
+	found := kv.Keys(c, state.ArrangementKey(a.User, ""), state.MaxArrangements)
+	if !known && len(found) >= state.MaxArrangements {
 		return refuse.Conflict("too_many_arrangements", "a user has at most %d arrangements", state.MaxArrangements)
 	}
 	c.Save(key, a)

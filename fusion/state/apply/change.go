@@ -9,7 +9,8 @@ import (
 )
 
 // Change is one command while it is being applied; every handler is a method of it, or takes it. Its writes collect in
-// the Overlay, and reach the store only if the command isn't refused.
+// the Overlay, and reach the store only if the command isn't refused. Their size is limited, so long work goes on only
+// while c.Roomy(): less than half of that limit is used.
 type Change struct {
 	*kv.Overlay
 	Rules      *Machine

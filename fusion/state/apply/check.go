@@ -25,7 +25,7 @@ func checkNumber(n fusion.Number) error {
 	return nil
 }
 
-// checkAddress is checkNumber for a unit, which may have an undialled ID.
+// checkAddress is checkNumber for a unit, which may have an undialled ID in place of a number.
 func checkAddress(n fusion.Number) error {
 	if n.Undialled() {
 		return nil
@@ -87,11 +87,10 @@ func (c *Change) CheckDeletion(current, seen uint64, what string) error {
 	return c.CheckRevision(true, current, seen, what)
 }
 
-// CheckNumberFor checks that a number is well-formed, and that it is free or belongs to the given kind of
-// object.
+// CheckNumberFor checks that a number is well-formed, and is free or belongs to the given kind of object.
 func CheckNumberFor(r kv.Source, n fusion.Number, kind string) error {
-	needsNone := kind == "unit" && (n.InBook() || n.Undialled())
-	if err := checkNumber(n); err != nil && !needsNone {
+	neverDialled := kind == "unit" && (n.InBook() || n.Undialled()) // InBook: only in the address book
+	if err := checkNumber(n); err != nil && !neverDialled {
 		return err
 	}
 	current := state.KindOf(r, n)

@@ -24,7 +24,7 @@ func (c *Change) AwaitFile(x state.Content, id fusion.ID) (here bool) {
 	x.Since = c.At()
 	// Keep asking the same site, unless it has lost the file and another site now offers it.
 	if there && (!old.Gone || old.From == x.From) {
-		old.Precedence = min(old.Precedence, x.Precedence) // the smaller is the more urgent
+		old.Precedence = min(old.Precedence, x.Precedence) // a smaller number is more urgent
 		if old.Name == "" {
 			old.Name, old.Type = x.Name, x.Type
 		}
@@ -72,7 +72,7 @@ func (c *Change) contentHere(k state.ContentKey) error {
 	return nil
 }
 
-// noteFileCame dates an attachment, which a thin link brings long after its message.
+// noteFileCame records when an attachment arrived, since a thin link brings it long after its message.
 func (c *Change) noteFileCame(hash string) {
 	if f, there := kv.Get[state.StoredFile](c, table.File.Named(hash)); there {
 		f.Came = c.At()
@@ -80,7 +80,6 @@ func (c *Change) noteFileCame(hash string) {
 	}
 }
 
-// arrive completes an object that waited for a file.
 func (c *Change) arrive(hash string, id fusion.ID) {
 	c.Set(table.FileRef.Named(hash).ID(id), kv.Present)
 	for _, h := range c.Rules.holders {

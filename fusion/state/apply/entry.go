@@ -113,8 +113,7 @@ func (c *Change) logPatch(kind state.EntryKind, p state.Patch) {
 	c.fileFrom(desk, state.EntryItem, e.ID)
 }
 
-// entriesBefore lists the entries that retention deletes. An incident's entries are kept as long as the
-// incident.
+// entriesBefore lists the entries that retention deletes. An incident's entries are kept as long as the incident.
 func entriesBefore(r kv.Source, until state.Millis, limit int) []kv.Key {
 	return kv.Until(r, table.EntryTime, int64(until-1), limit, func(k kv.Key) bool {
 		e, _ := kv.Get[state.Entry](r, table.Entry.OfID(k.LastID()))

@@ -29,8 +29,7 @@ func RecordSubject() Subject {
 	}
 }
 
-// expire ends lifetimes and deletes what retention no longer keeps, up to its limits. The next Expire does
-// the rest.
+// expire ends lifetimes and deletes what retention doesn't keep, up to its limits. The next Expire does the rest.
 func (c *Change) expire(x state.ExpireChange) error {
 	x.Jumps = c.Cmd.Jumps
 	limit := MaxExpire
@@ -56,7 +55,7 @@ const (
 // Expiry is one subject's part of an Expire command.
 type Expiry struct {
 	Run func(c *Change, x state.ExpireChange, limit *int) error // lowers the limit by the objects that it deletes
-	Due func(kv.Source, state.ExpireChange) bool                // whether run has anything to do; it may be nil
+	Due func(kv.Source, state.ExpireChange) bool                // whether Run has anything to do; it may be nil
 
 	count func(r kv.Source, x state.ExpireChange, limit int) int // how many objects are due; it may be nil
 }

@@ -64,8 +64,8 @@ func (c *Change) WatchFile(hash string) {
 	c.Set(fileTimeKey(f), kv.Present)
 }
 
-// retainFiles deletes the files without references whose grace period is over. The others aren't checked again until
-// WatchFile is called.
+// retainFiles deletes the files whose grace period is over, unless an object refers to them. A file that is kept isn't
+// checked again until WatchFile is called.
 func (c *Change) retainFiles(until state.Millis, limit *int) {
 	const hashOffset = 1 + 8 // in a fileTimeKey, after the table and the time
 	c.EachUntil(table.FileTime, int64(until-1), limit, nil, func(k kv.Key) {

@@ -10,17 +10,17 @@ import (
 // Hooks let a subject add its work to another subject's commands, which needn't know it. Each field is one moment, such
 // as "a group has ended". A subject registers a function with Do, and those run in the order of the rulebook.
 type Hooks struct {
-	MessagePosting hook[*state.Message] // one of ours is checked, and may still be changed
-	MessageComing  hook[*state.Message] // the same for another site's
-	MessagePosted  hook[state.Message]  // ours is stored, but not yet sent
+	MessagePosting hook[*state.Message] // our message is checked, and may still be changed
+	MessageComing  hook[*state.Message] // the same for another site's message
+	MessagePosted  hook[state.Message]  // our message is stored, but not yet sent
 	MessageSent    check[state.Message]
-	MessageCame    pairCheck[state.Message, fusion.Site] // another site's is stored
+	MessageCame    pairCheck[state.Message, fusion.Site] // another site's message is stored
 	// AuthorOfAnswer names the user for whom another site writes a message in the name of one of our units.
 	AuthorOfAnswer func(*Change, state.MessageOp, *op.Op) (string, error)
 
 	AlertEnded      hook[state.Alert]
-	AlertEndedAgain hook[state.AlertChange]      // somebody clears one that is cleared already
-	OrderCalledOff  pair[state.RollCall, string] // with the call-off's text
+	AlertEndedAgain hook[state.AlertChange]      // somebody clears an alert that is cleared already
+	OrderCalledOff  pair[state.RollCall, string] // the order (a RollCall), and the call-off's text
 	CallOffGoesOn   hook[state.RollCall]         // repeated in later commands until all is done
 	IncidentChanged pair[state.Incident, uint8]  // with its level before
 	// ForgetIncident deletes what belongs to an old incident, and reports whether all is gone.
@@ -38,7 +38,7 @@ type Hooks struct {
 
 	OwnFix         hook[state.Fix]
 	ForeignFix     hook[state.Fix]
-	MobilesChanged pair[fusion.Number, bool]       // and whether one was removed
+	MobilesChanged pair[fusion.Number, bool]       // the unit, and whether a mobile number was removed
 	UnitsMerged    pair[fusion.Number, state.Unit] // from, into
 	UnitDeleted    hook[fusion.Number]
 	PersonErased   hook[fusion.Number]
@@ -49,15 +49,15 @@ type Hooks struct {
 	UserDeleted    hook[string]
 	Audited        hook[state.Audit]
 
-	BurstHeard    pair[state.HeardOp, tree.Set] // by the sites that have acknowledged its circular
+	BurstHeard    pair[state.HeardOp, tree.Set] // with the sites that have heard the burst
 	RecordingLost hook[fusion.ID]
 
-	SiteEnrolled      pair[fusion.Site, state.Millis] // with the time at which it was cut out before, or 0
+	SiteEnrolled      pair[fusion.Site, state.Millis] // with the time when it was last cut out (revoked), or 0
 	SiteMet           hook[state.Meeting]
 	SiteCutOut        hook[fusion.Site]
 	ServerReplaced    hook[fusion.Site]
 	NeighbourChanged  hook[fusion.Site] // it is new, moved, upgraded or restored
-	SitesBelowChanged hook[fusion.Site] // with the one that has a new server, or 0
+	SitesBelowChanged hook[fusion.Site] // with the site that has a new server, or 0
 	ParentSet         step
 	RoutesChanged     step
 	TreeAdopted       step
@@ -73,7 +73,8 @@ type Hooks struct {
 	// Finishing gets the events of each command that isn't refused, when it has done all else.
 	Finishing hook[[]state.Event]
 
-	// These go on with work for which earlier commands had no room.
+	// These continue work that earlier commands left because of the write limit. They run when the relay proposes a
+	// command without letters: the first three within continueTreeWork, and Idle last.
 	Rerouting, Voiding, Asking, Idle step
 }
 

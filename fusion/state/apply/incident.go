@@ -194,10 +194,8 @@ func (c *Change) setPositionIncident(x state.PositionIncidentChange) error {
 	if err != nil || p.Incident == x.Incident {
 		return err
 	}
-	if !x.Incident.IsZero() {
-		if !kv.Has(c, table.IncidentOpen.OfID(x.Incident)) {
-			return refuse.Conflict("incident_closed", "the incident is closed, or unknown")
-		}
+	if !x.Incident.IsZero() && !kv.Has(c, table.IncidentOpen.OfID(x.Incident)) {
+		return refuse.Conflict("incident_closed", "the incident is closed, or unknown")
 	}
 	p.Incident = x.Incident
 	c.savePosition(p)

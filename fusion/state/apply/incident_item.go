@@ -10,8 +10,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// An item is a reference from an incident to a message, alert, call or other object; "filing" adds one. What a
-// dispatcher does at a position is filed automatically under the incident that the position works on.
+// An item is a reference from an incident to a message, alert, call or other object; "filing" adds one. A dispatcher's
+// actions at a position (desk) are filed automatically under the incident that the position works on.
 
 // fileItem adds an object to an incident. A closed incident accepts late ones too.
 func (c *Change) fileItem(i state.IncidentItem) error {

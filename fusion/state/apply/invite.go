@@ -19,7 +19,6 @@ const (
 	maxInvitationLife = state.Millis(31 * 24 * 3600 * 1000)
 )
 
-// inviteSite stores the token that was made for another site.
 func (c *Change) inviteSite(x state.SiteInvitation) error {
 	c.Target = state.SiteName(x.Site)
 	self := c.Self()
@@ -73,8 +72,9 @@ func (c *Change) enrolInvited(x state.SiteEnrolling) error {
 	t.Used = c.At()
 	c.Save(k, t)
 	if state.IsUpgraded(c) {
-		// The invitation lets the site become our child only now. If it enrols as a mere neighbour, it stays one.
-		if x.Peer.AsNeighbour = t.AsNeighbour || x.Peer.Parent != c.Self().Number; !x.Peer.AsNeighbour {
+		// A site may become our child only when it uses the invitation. If it enrols as a mere neighbour, it stays one.
+		x.Peer.AsNeighbour = t.AsNeighbour || x.Peer.Parent != c.Self().Number
+		if !x.Peer.AsNeighbour {
 			c.Delete(state.MereNeighbourKey(x.Peer.Site))
 			c.Detail = "as a site below"
 		}

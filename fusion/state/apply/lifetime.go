@@ -25,8 +25,7 @@ func (c *Change) OpTime(o *op.Op) state.Millis {
 // CommandTime is OpTime for the command itself.
 func (c *Change) CommandTime() state.Millis { return c.plausibleTime(stampTime(c.Cmd), c.At()) }
 
-// plausibleTime returns a stamp's time, or the wall clock's if the stamp is further ahead of it than clocks
-// may differ.
+// plausibleTime returns stamp, or the wall time at if stamp is further ahead of it than clocks may differ.
 func (c *Change) plausibleTime(stamp, at state.Millis) state.Millis {
 	if stamp > at+state.MaxClockAhead {
 		return at
@@ -40,8 +39,8 @@ func (c *Change) Moment() state.Moment { return state.Moment{At: c.At(), Jumps: 
 // AsOf returns the command's time as if the clock hadn't jumped since began.
 func (c *Change) AsOf(began state.Millis) state.Millis { return c.Moment().AsOf(began) }
 
-// cameAfter returns the present time if it is later than written, a time by another site's clock, and else 0. Lifetimes
-// count from then, since a slow clock can't be told from a long journey.
+// cameAfter returns the arrival time of something that another site's clock has dated as written, or 0 if the arrival
+// isn't later. Lifetimes count from the arrival, since a slow clock can't be told from a long journey.
 func (c *Change) cameAfter(written state.Millis) state.Millis {
 	if c.At() <= written || !state.IsUpgraded(c) {
 		return 0
@@ -55,7 +54,7 @@ func (c *Change) checkLifetime(m *state.Message) error {
 	switch {
 	case m.Lifetime < 0 || m.Lifetime > state.MaxLifetime:
 		return refuse.Bad("bad_lifetime", "a lifetime is 0 to %d seconds", state.MaxLifetime)
-	case !m.Precedence.Above(fusion.Immediate) || state.IsUpgraded(c):
+	case !m.Precedence.Above(fusion.Immediate) || state.IsUpgraded(c): // no further limit
 	case m.Lifetime > oldUrgentLife:
 		return refuse.Bad("bad_lifetime", "flash and above live 72 hours at most")
 	case m.Lifetime == 0:
@@ -95,8 +94,8 @@ func (c *Change) endLifetimes(now state.Moment, limit *int) {
 	})
 }
 
-// IsOverForGood reports whether something needs no revocation. That its time seems over isn't enough: another node's
-// clock, or a jump that this command doesn't carry, may still let it work.
+// IsOverForGood reports whether a key or the like needn't be revoked any more. That its time seems over isn't enough:
+// another node's clock, or a jump that this command doesn't carry, may still let it work.
 func (c *Change) IsOverForGood(revoked state.Millis, ended func(now state.Millis) state.Millis) bool {
 	return revoked != 0 || (!state.IsUpgraded(c) && ended(c.At()) != 0)
 }

@@ -23,8 +23,7 @@ func LostSubject() Subject {
 	}
 }
 
-// markSiteLost stores that a site is lost. Whether it is really cut off is checked where the request comes
-// in, since the record doesn't know the links.
+// markSiteLost doesn't check that the site is really cut off: only the node that takes the request knows the links.
 func (c *Change) markSiteLost(l state.Lost) error {
 	c.Target = state.SiteName(l.Site)
 	p := c.neighbour(l.Site)
@@ -62,8 +61,7 @@ func (c *Change) markSiteFound(k state.PeerKey) error {
 	return nil
 }
 
-// endLostOnContact ends the lost status because something from the site has arrived. It writes an audit
-// entry, since the command that brought it has none.
+// endLostOnContact ends the lost status when something arrives from the site, and writes an audit entry for that.
 func (c *Change) endLostOnContact(s fusion.Site) {
 	l, there := kv.Get[state.Lost](c, table.Lost.OfSite(s))
 	if !there || !l.Open() {

@@ -14,8 +14,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// Machine applies commands by the declarations of all subjects. It has no state of its own: everything is in the
-// transaction.
+// Machine applies commands by the declarations of all subjects. It has no state: everything is in the transaction.
 type Machine struct {
 	commands map[command.Type]commandRule
 	ops      map[op.Type]opRule
@@ -103,7 +102,7 @@ func (m *Machine) apply(tx kv.Tx, cmd command.Command) (state.Result, []state.Ev
 	if (done && !c.retriesRefusal()) || c.Failed() != nil {
 		return firstResult, nil, c.Failed()
 	}
-	counts := c.Counters
+	countersBefore := c.Counters
 	err := m.commands[cmd.Type].run(c)
 	if err == nil {
 		c.unblockHandedIn()
@@ -112,7 +111,7 @@ func (m *Machine) apply(tx kv.Tx, cmd command.Command) (state.Result, []state.Ev
 	}
 	if refusal := (*fusion.Error)(nil); c.Failed() == nil && errors.As(err, &refusal) {
 		// Discard the refused command's writes, and store only its refusal.
-		c = &Change{Overlay: kv.NewOverlay(tx), Rules: m, Cmd: cmd, Counters: counts, Target: c.Target}
+		c = &Change{Overlay: kv.NewOverlay(tx), Rules: m, Cmd: cmd, Counters: countersBefore, Target: c.Target}
 		err = c.finishCommand(refusal)
 	}
 	if err = cmp.Or(c.Failed(), err); err != nil {

@@ -175,7 +175,7 @@ func (c *Change) CheckParties(m state.Message) (kinds []string, err error) {
 		case terminal && to == state.DutyRoom(m.From): // always a valid recipient
 		case terminal && kind == "":
 			err = checkNumber(to) // the home site knows all others
-		case kind == "" && c.mayWriteToFarDutyRoom(m.From, to):
+		case kind == "" && c.mayWriteToFarDutyRoom(m.From, to): // valid, although it has no record here
 		case kind == "":
 			err = c.unknownRecipient(to)
 		default:
@@ -230,7 +230,6 @@ func (c *Change) numberMessage(m *state.Message) {
 	m.At = cmp.Or(m.At, c.At())
 }
 
-// messageIndexKeys returns the keys of the index entries that lead to a message's ID.
 func messageIndexKeys(m state.Message) []kv.Key {
 	out := []kv.Key{table.MessageTime.Seq(m.HLC).U64(m.Seq), table.MessageSeq.Seq(m.Seq)}
 	for _, n := range slices.Compact(slices.Sorted(slices.Values(append([]fusion.Number{m.From}, m.To...)))) {
@@ -260,8 +259,7 @@ func (c *Change) saveMessage(m state.Message) {
 	c.saveAndEmit(table.Message.OfID(m.ID), state.Event{Type: "message", Key: m.ID.String(), Data: m})
 }
 
-// createReceipts makes the receipts of the units and positions in To. A terminal makes none: its home site
-// does.
+// createReceipts makes the receipts of the units and positions in To. A terminal leaves that to its home site.
 func (c *Change) createReceipts(m state.Message, kinds []string) {
 	if c.IsTerminal() {
 		return
@@ -278,7 +276,6 @@ func (c *Change) createReceipts(m state.Message, kinds []string) {
 	}
 }
 
-// saveReceipt advances a receipt to a state, and returns it.
 func (c *Change) saveReceipt(r state.Receipt, to state.ReceiptState) state.Receipt {
 	r.State = to
 	r.Steps = append(r.Steps, state.ReceiptStep{State: to, At: c.At(), By: c.Cmd.By})
@@ -332,7 +329,7 @@ func (c *Change) checkRecipient(m state.Message, n fusion.Number) error {
 	}
 	for _, to := range m.To {
 		if isEndedGroup(c, to) && state.KindOf(c, n) != "" {
-			return nil // the group is gone, so any known number may: otherwise the message would stay unread
+			return nil // the group is gone, so any known number may give a receipt, or the message would stay unread
 		}
 		g, isGroup := kv.Get[state.Group](c, table.Group.Of(to))
 		if !isGroup {
@@ -366,8 +363,9 @@ func lateKeys(m state.Message) (keys []kv.Key) {
 
 // noteMessageCame records when this site learned of a message, if the message's own stamp doesn't show that.
 func (c *Change) noteMessageCame(m state.Message) {
-	ours, filedAhead := m.From.Site() == c.Self().Number, state.Millis(m.HLC>>state.HLCCounterBits)-m.At > state.MaxClockAhead
-	if (ours && !filedAhead) || c.IsTerminal() {
+	ours := m.From.Site() == c.Self().Number
+	stampIsAhead := state.Millis(m.HLC>>state.HLCCounterBits)-m.At > state.MaxClockAhead
+	if (ours && !stampIsAhead) || c.IsTerminal() {
 		return
 	}
 	c.forgetMessageCame(m.ID)

@@ -17,8 +17,7 @@ import (
 // This file handles messages for a duty room: those from other sites of the tree, which needn't know its positions;
 // texts from "outside" (SMS, satellite telephone, Beidou); and the note of what no dispatcher has read yet.
 
-// isFarDutyRoom reports whether a number is the duty room of another site of the tree, whose release accepts such
-// messages.
+// isFarDutyRoom reports whether a number is the duty room of another site of the tree that accepts messages for it.
 func (c *Change) isFarDutyRoom(n fusion.Number) bool {
 	s := n.Site()
 	return n.Valid() && n == state.DutyRoom(n) && s != c.Self().Number &&
@@ -74,13 +73,14 @@ func (c *Change) addressOurDutyRoom(m *state.Message, from fusion.Site, followsS
 		return nil
 	}
 	chosen := m.Precedence
-	if *m = c.forDutyRoom(*m, nil); m.Position != 0 { // a desk has chosen its precedence, unlike people in the field
+	*m = c.forDutyRoom(*m, nil) // may raise the precedence
+	if m.Position != 0 {        // a dispatcher has chosen the precedence on purpose, unlike people in the field
 		m.Precedence = chosen
 	}
 	return nil
 }
 
-// FitReaders returns as many of the duty room's readers as a message has room for.
+// FitReaders cuts the duty room's readers to the room left in a message's list of recipients, and logs a cut.
 func (c *Change) FitReaders(readers []fusion.Number, room int) []fusion.Number {
 	if len(readers) <= room {
 		return readers
@@ -90,7 +90,7 @@ func (c *Change) FitReaders(readers []fusion.Number, room int) []fusion.Number {
 	return readers[:room]
 }
 
-// farReader returns the recipient for whom another site's number gives a receipt: itself, or that site's duty room.
+// farReader returns the recipient that a receipt from number n of site s counts for: n, or that site's duty room.
 func (c *Change) farReader(m state.Message, n fusion.Number, s fusion.Site) (fusion.Number, error) {
 	if c.IsTerminal() { // there the duty room's receipt means that a report was taken over
 		return n, nil
@@ -154,8 +154,7 @@ func (c *Change) floodFrom(unit fusion.Number) (last state.Message, flood bool) 
 	return last, len(ids) == floodMessages
 }
 
-// unreadKeys returns a message's keys in the indexes of unread texts. Only messages with a verdict are indexed by
-// writer.
+// unreadKeys returns a message's keys in the indexes of unread texts. The index by writer needs a verdict.
 func unreadKeys(m state.Message) []kv.Key {
 	keys := []kv.Key{table.UnreadText.Seq(m.Seq)}
 	if m.Verdict != "" && m.From != 0 {
@@ -198,7 +197,7 @@ func (c *Change) MarkReadElsewhere(m state.Message, by string) {
 }
 
 func (c *Change) markRead(m state.Message, by string) {
-	if m.Plea == nil { // reading a plea doesn't open its thread, since it has its own button
+	if m.Plea == nil { // a plea is read by a button of its own, which doesn't open its thread
 		c.forgetUnopened(m)
 	}
 	if reader := m.DeskReader(); reader != nil && *reader == "" {

@@ -14,12 +14,12 @@ import (
 )
 
 // A recipient is "missed" if their site can't show them an urgent message, since they have neither an account nor a
-// terminal. That site tells the sender's, with the devices that they do have, so that they can be reached otherwise.
+// terminal. That site tells the sender's site which devices they do have, so that they can be reached another way.
 
 type missedOp struct {
 	Message fusion.ID    `cbor:"1,keyasint"`
 	People  state.Missed `cbor:"2,keyasint"`
-	// Carriage is RefusedThere if the site shows it to nobody, and Arrived if that has changed.
+	// Carriage is RefusedThere if the site shows the message to nobody, and Arrived if that has changed.
 	Carriage state.CarriageState `cbor:"3,keyasint,omitempty"`
 }
 
@@ -60,7 +60,7 @@ func (c *Change) takeMissed(x missedOp, o *op.Op, _ uint64) error {
 		return refuse.Bad("bad_payload", "%d people were missed", len(x.People))
 	}
 	if !kv.Has(c, table.Message.OfID(x.Message)) {
-		return nil // it was a warning's flash message, or is deleted
+		return nil // the op is about a warning's flash message, or the message is deleted
 	}
 	c.noteRefusal(x, o.Origin)
 	c.noteMissed(x.Message, o.Origin, x.People)

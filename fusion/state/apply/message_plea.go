@@ -24,15 +24,19 @@ func (c *Change) awaitReader(m *state.Message) {
 	}
 	toDutyRoom := slices.ContainsFunc(to, func(n fusion.Number) bool { return state.KindOf(c, n) != "group" })
 	fromDesk := m.Position != 0 && !c.byPhone
-	// Another site's order may well name the danger, and sounds anyhow.
+	// Another site's order often names a danger, but is no plea. It sounds at the consoles anyway.
 	isOrder := m.Verdict != "" && fromDesk && !toDutyRoom && m.Precedence.Above(fusion.Immediate)
 	if !isOrder {
 		m.Plea = state.PleaOf(*m)
 	}
+	needsNoReader := m.Verdict == state.VerdictUnderstood && !fromDesk
+	if m.Plea != nil || needsNoReader { // a plea waits for a dispatcher already
+		return
+	}
+	isRequest := m.Verdict == state.VerdictRequest && !isOrder
+	unclearForDutyRoom := m.Verdict == state.VerdictUnclear && toDutyRoom && !fromDesk && !isCodedReport(m.Text)
 	switch {
-	case m.Plea != nil, m.Verdict == state.VerdictUnderstood && !fromDesk:
-	case m.Verdict == state.VerdictRequest && !isOrder,
-		m.Verdict == state.VerdictUnclear && toDutyRoom && !fromDesk && !isCodedReport(m.Text):
+	case isRequest || unclearForDutyRoom:
 		m.Unclear = &state.Unclear{}
 	case !byDispatcher:
 		c.noteUnopened(*m, to)

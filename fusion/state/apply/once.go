@@ -28,8 +28,8 @@ func storedResult(r kv.Source, n state.Counters, cmd command.Command) (state.Res
 	return state.Result{}, false
 }
 
-// storeResult stores the outcome, and starts its time to be forgotten. If the command made an object, LeaveTombstone
-// starts that time instead.
+// storeResult stores the outcome, to be forgotten after forgetAfter. If the command made an object, that period begins
+// only when the object is deleted (LeaveTombstone).
 func (c *Change) storeResult(res state.Result) {
 	object := c.MadeObject && res.Reason == ""
 	c.Save(table.Done.OfID(c.Cmd.ID), state.Outcome{Result: res, Type: c.Cmd.Type, Object: object, Origin: c.circularOf})
