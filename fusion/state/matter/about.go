@@ -5,7 +5,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// What a matter is about has an ID that every site derives alike. An exercise's matters are apart from real ones.
+// A matter is about a person, an incident or a single object. Matter.About is an ID for that, which every site derives
+// alike, and by which a new part finds its open matter. It covers the exercise's name, to keep real matters apart.
 
 // About derives such an ID from a kind of subject and its name.
 func About(kind, name, exercise string) fusion.ID {
@@ -15,7 +16,7 @@ func About(kind, name, exercise string) fusion.ID {
 // AboutIncident is About for an incident.
 func AboutIncident(incident fusion.ID) fusion.ID { return About("incident", incident.String(), "") }
 
-// AboutUnread stands for all minor matters together.
+// AboutUnread stands for all minor matters together: see Matter.IsMinor.
 func AboutUnread(exercise string) fusion.ID { return About("unread", "", exercise) }
 
 // AboutPerson is About for the sender of an object: a unit, or else a telephone number. Without either, the object is
@@ -33,14 +34,15 @@ func AboutPerson(unit fusion.Number, number string, o Object, id fusion.ID, exer
 // SupportID is the Part.ID of a unit's need for support.
 func SupportID(unit fusion.Number) fusion.ID { return About(string(UnitObject), unit.String(), "") }
 
-// aboutOctets is how much of an About finds its open matter. That much fits into a carrier's ID.
+// aboutOctets is how many octets at the end of an About find its open matter. That many fit into a carrier's ID.
 const aboutOctets = 8
 
-func tail(id fusion.ID) []byte { return id[len(id)-aboutOctets:] }
+func aboutSuffix(id fusion.ID) []byte { return id[len(id)-aboutOctets:] }
 
-// CarrierID turns a random ID into that of a carrier about a person. The ID then tells the sites above whom the alert
-// is about, at no cost on a thin link, and they keep it with that person's own words.
+// CarrierID turns a random ID into that of a carrier: an alert that the system raises for parts that no dispatcher came
+// for. The ID tells the sites above whom the alert is about, at no cost on a thin link, so they file it in that
+// person's matter.
 func CarrierID(random, about fusion.ID) fusion.ID {
-	copy(random[len(random)-aboutOctets:], tail(about))
+	copy(random[len(random)-aboutOctets:], aboutSuffix(about))
 	return random
 }

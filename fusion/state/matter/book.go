@@ -13,8 +13,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// Book changes matters within one command. It decides about them only in Close, so that an alert and the one that
-// replaces it don't end a matter in between.
+// Book is one command's working set of matters. It loads them, changes them in memory, and stores them in Close. Only
+// Close decides their states, so that a matter doesn't end between an alert and the one that replaces it.
 type Book struct {
 	store *kv.Overlay
 	view  *state.View // of the store
@@ -23,7 +23,7 @@ type Book struct {
 
 	inMemory      bool // nothing is stored, so there is no limit
 	beforeUpgrade bool // nothing was ever stored, so the matters are made anew at each reading
-	behind        bool
+	behind        bool // Close must catch up: see catch_up.go
 	loaded        map[fusion.ID]*Matter
 	changes       []*Change // one for each loaded matter, in the order of loading
 }
@@ -40,7 +40,7 @@ func NewBook(store *kv.Overlay, view *state.View, now state.Millis) *Book {
 	return &Book{store: store, view: view, site: site, now: now}
 }
 
-// Matter returns a matter for changing it, or nil. A deed's part finds it too.
+// Matter returns the matter that a command names, by its ID or by one of its parts, or nil. The caller may change it.
 func (b *Book) Matter(d Deed) *Matter {
 	if m := b.load(d.Matter); m != nil {
 		return m
@@ -59,10 +59,11 @@ func (b *Book) load(id fusion.ID) *Matter {
 	}
 	own := stored // other readers share the slices of a decoded record
 	own.Parts, own.Results = slices.Clone(own.Parts), slices.Clone(own.Results)
-	return b.keep(&Change{Before: stored, After: own})
+	return b.track(&Change{Before: stored, After: own})
 }
 
-func (b *Book) keep(c *Change) *Matter {
+// track adds a matter to those that Close looks at.
+func (b *Book) track(c *Change) *Matter {
 	if b.loaded == nil {
 		b.loaded = map[fusion.ID]*Matter{}
 	}
@@ -97,10 +98,10 @@ func (b *Book) open(m Matter, first fusion.ID) *Matter {
 		m.ID = m.ID.Derive(fmt.Sprint("again ", b.now))
 	}
 	b.store.Set(aboutKey(m.About), m.ID[:])
-	return b.keep(&Change{After: m})
+	return b.track(&Change{After: m})
 }
 
-// MaxParts limits a matter, which is written whole at each change. Further ones that are owed open another matter.
+// MaxParts limits a matter, which is written whole at each change. If all are owed, the next part opens another matter.
 const MaxParts = 100
 
 // makeRoom forgets the oldest part that is done with, if the matter is full. It reports whether another one fits.
@@ -146,12 +147,13 @@ func (b *Book) Pass(m *Matter, user string) {
 	}
 }
 
-// Take notes that a user has seen a matter up to a count of news. Parts whose objects note that themselves, such as
-// alerts and texts, follow those.
+// Take notes that a user has seen a matter up to a count of news (Matter.News). It marks only the parts that are read
+// in the matter. The others, such as alerts and texts, change when their own objects do.
 func (b *Book) Take(m *Matter, user string, news int) {
 	for i := range m.Parts {
 		if p := &m.Parts[i]; p.N <= news && b.isReadInMatter(*p) {
-			if p.Unread = false; !p.Over && p.Object != AlertObject {
+			p.Unread = false
+			if !p.Over && p.Object != AlertObject {
 				p.TakenBy = cmp.Or(p.TakenBy, user)
 			}
 		}
@@ -161,17 +163,20 @@ func (b *Book) Take(m *Matter, user string, news int) {
 	}
 }
 
+// isReadInMatter reports whether a part counts as read by taking its matter, since its object can't note a reader at
+// this site, or is deleted.
 func (b *Book) isReadInMatter(p Part) bool {
 	return p.Kind == MissedCall || p.Kind == CallOff || p.Kind == Said || (p.Far && p.Kind == Casualties) ||
 		b.objectOf(p) == nil
 }
 
-// End ends all of a matter. The caller ends its alerts. A matter that has ended keeps a second result too.
+// End ends all parts of a matter. The caller clears its alerts. A matter that has ended already keeps this result too.
 func (b *Book) End(m *Matter, r Result) {
 	for i := range m.Parts {
 		m.Parts[i].Over, m.Parts[i].Unread = true, false
 	}
-	if m.AddResult(r); m.TakenBy == "" {
+	m.AddResult(r)
+	if m.TakenBy == "" {
 		b.Hand(m, r.By)
 	}
 }
@@ -192,7 +197,7 @@ type Told struct {
 	Safe    bool
 }
 
-// Hear notes what another site tells of a part, if mayTell allows it. What nobody here has read stays until they have.
+// Hear notes what another site tells of a part, if mayTell allows it. An unread part stays owed until it is read here.
 func (b *Book) Hear(part fusion.ID, t Told, mayTell func(Part) bool) {
 	m, i := b.find(part)
 	if m == nil || !mayTell(m.Parts[i]) || !b.speaksFor(m.Parts[i], m) {
@@ -204,11 +209,12 @@ func (b *Book) Hear(part fusion.ID, t Told, mayTell func(Part) bool) {
 	if t.Result.By != "" {
 		m.AddResult(t.Result)
 	}
-	isTakersSite, isTakenOver := m.TakenBy == "" || SiteOf(m.TakenBy) == SiteOf(t.TakenBy), t.Passed > m.TakenAt
-	if t.TakenBy != "" && m.State != Ended && (isTakersSite || isTakenOver) {
+	isTakersSite := m.TakenBy == "" || SiteOf(m.TakenBy) == SiteOf(t.TakenBy) // that site knows who has the matter
+	passedLater := t.Passed > m.TakenAt
+	if t.TakenBy != "" && m.State != Ended && (isTakersSite || passedLater) {
 		b.Hand(m, t.TakenBy)
 	}
-	if t.Safe && m.Safe == 0 && m.State != Ended && !m.hasGraveAfter(i) {
+	if t.Safe && m.Safe == 0 && m.State != Ended && !m.hasCallForHelpAfter(i) {
 		m.Safe = b.now
 	}
 }
@@ -227,7 +233,8 @@ func (b *Book) Close() (changed []Change) {
 	}
 	for i := 0; i < len(b.changes); i++ { // settling may open a matter
 		c := b.changes[i]
-		if b.settle(&c.After); !reflect.DeepEqual(c.Before, c.After) {
+		b.settle(&c.After)
+		if !reflect.DeepEqual(c.Before, c.After) {
 			c.Gone = c.After.State == Ended && len(c.After.Results) == 0 && !slices.ContainsFunc(c.After.Parts, Part.risksLife)
 			save(b.store, *c)
 			changed = append(changed, *c)
@@ -242,10 +249,11 @@ func (b *Book) settle(m *Matter) {
 	if m.State == Ended {
 		return
 	}
-	isGrave := func(p Part) bool { return p.risksLife() && p.IsOwed() }
-	if slices.ContainsFunc(m.Parts, Part.risksLife) && !slices.ContainsFunc(m.Parts, isGrave) {
+	hadDanger := slices.ContainsFunc(m.Parts, Part.risksLife)
+	dangerIsOwed := slices.ContainsFunc(m.Parts, func(p Part) bool { return p.risksLife() && p.IsOwed() })
+	if hadDanger && !dangerIsOwed {
 		b.splitOff(m)
-	} else if !slices.ContainsFunc(m.Parts, isGrave) && slices.ContainsFunc(m.Parts, Part.IsOwed) {
+	} else if !hadDanger && slices.ContainsFunc(m.Parts, Part.IsOwed) { // such a matter keeps only what is still owed
 		for i := len(m.Parts) - 1; i >= 0; i-- {
 			if !m.Parts[i].IsOwed() {
 				b.remove(m, i)

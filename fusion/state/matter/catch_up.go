@@ -14,11 +14,13 @@ import (
 // more than one command, a mark at behindKey makes the next one go on. Meanwhile Current does the same for readers.
 
 const (
-	// missedFor and callOffsFor say how far back catching up looks. Earlier releases forgot older ones.
+	// missedFor and callOffsFor say how far back catching up looks for missed calls and for called-off orders.
+	// Earlier releases forgot older ones.
 	missedFor   = state.Millis(12 * 3600_000)
 	callOffsFor = state.Millis(72 * 3600_000)
 
-	// A command changes matters up to about so many octets. Each is written twice, since its event has it too.
+	// maxOctets limits the matters that one command changes, by the estimated sizes of a matter and of a part. Each
+	// matter is written twice, since its event has it too.
 	maxOctets, matterOctets, partOctets = 300_000, 1000, 300
 )
 
@@ -102,7 +104,8 @@ func asObjects[T any](list []T) (objects []any) {
 	return objects
 }
 
-// recentCallOffs lists the messages that have called off an order. Each is owed until every site has it.
+// recentCallOffs lists the messages that have called off an order to evacuate, which is stored as a RollCall. Each is
+// owed until every site has it.
 func (b *Book) recentCallOffs() (messages []state.Message) {
 	for order, err := range b.view.RollCallsIn(state.RollCallSpan{From: b.now - callOffsFor}) {
 		b.store.Fail(err)
@@ -120,7 +123,8 @@ func (b *Book) recentCallOffs() (messages []state.Message) {
 	return messages
 }
 
-// objectOf returns nil if a part's object is deleted.
+// objectOf returns the alert, message, report, call or status that a part refers to. It returns nil for a burst, and if
+// the object is deleted.
 func (b *Book) objectOf(p Part) any {
 	switch p.Object {
 	case AlertObject:

@@ -13,7 +13,8 @@ import (
 
 // This file says what each kind of object means for its matter. The Book treats all kinds alike.
 
-// cause is a part as its object shows it now.
+// cause is an alert, text, report, call or status, translated into the part that it should be now. Its other fields say
+// which matter the part belongs to, and how it has ended.
 type cause struct {
 	Part
 	about    fusion.ID
@@ -24,7 +25,7 @@ type cause struct {
 	withdrawn    bool    // its sender has taken it back, which ends it unless somebody is seeing to it
 	superseded   bool    // another alert goes on in its place, or nothing is left of it
 	result       *Result // somebody has ended this alert
-	endedAtDesk  bool    // that was a dispatcher, and not a caller who undid a press
+	endedAtDesk  bool    // a dispatcher has ended it, and not a caller who undid a press
 	lastPress    state.Millis
 }
 
@@ -89,11 +90,13 @@ func (b *Book) causeOfAlert(a state.Alert) cause {
 	if x.Far && x.Kind == Casualties { // whatever the site below does, somebody here must learn of it
 		x.Unread, x.readInMatter = !IsLocal(a.AckedBy) && !IsLocal(a.ClearedBy), true
 	}
-	switch {
-	case !cleared:
-	case a.Into.IsZero() && !isSystem(a.ClearedBy):
+	if !cleared {
+		return x
+	}
+	switch replaced := !a.Into.IsZero(); {
+	case !replaced && !isSystem(a.ClearedBy): // a person has ended it
 		x.result = &Result{By: a.ClearedBy, At: b.now, Text: a.Result}
-	case !x.readInMatter || !a.Into.IsZero():
+	case replaced || !x.readInMatter: // casualties from below stay to be read, even if the system has cleared their alert
 		x.superseded = true
 	}
 	return x
@@ -123,19 +126,22 @@ func (b *Book) causeOfText(m state.Message) cause {
 	number := ""
 	if m.Outside != nil {
 		x.Version = int64(m.Outside.Texts)
-		if PersonBehind(b.store, m.From) != 0 || m.Outside.Texts <= 1 { // otherwise the number is only the first stranger's
+		// A gateway's message may gather the texts of several strangers, and then has only the first one's number.
+		if PersonBehind(b.store, m.From) != 0 || m.Outside.Texts <= 1 {
 			number = m.Outside.Number
 		}
 	}
 	b.checkExercise(&x, m.From.Site())
 	x.about = b.aboutSender(x, number)
+	// A text that followReport has filed with an incident stays there.
 	if home, i := b.find(m.ID); home != nil && home.State != Ended && !home.Incident.IsZero() && !home.Parts[i].Carrier {
 		x.announces(home.Incident, home.Exercise)
 	}
 	return x
 }
 
-// announces keeps a text with the report that it tells of, which is what is owed.
+// announces files a text in the matter of the report that it tells of. The text then needs only reading, since the
+// report is what is owed.
 func (x *cause) announces(incident fusion.ID, exercise string) {
 	x.about, x.incident, x.exercise, x.Over = AboutIncident(incident), incident, exercise, true
 }
@@ -200,9 +206,9 @@ func SitesLacking(carriages []state.Carriage) (sites []fusion.Site) {
 	return sites
 }
 
-// checkExercise decides whether something that was sent during this site's exercise is real. Words of distress are
-// from the start. Anything else is if it is still unread at the end, since nobody has judged that it was play. Only
-// what a scenario has sent is known to be play.
+// checkExercise takes the mark of this site's exercise off a cause that must count as real. A plea is real from the
+// start. Anything else becomes real if it is unread when the exercise ends, since nobody has judged that it was play.
+// An object that the exercise's scenario has sent (isScripted) is known to be play.
 func (b *Book) checkExercise(x *cause, from fusion.Site) {
 	if x.exercise == "" || cmp.Or(from, b.site.Number) != b.site.Number {
 		return // the end of another site's exercise isn't known here
@@ -213,7 +219,7 @@ func (b *Book) checkExercise(x *cause, from fusion.Site) {
 	} else if home, _ := b.find(x.ID); home != nil && home.Exercise == "" {
 		x.exercise = "" // it was real before it was read
 	} else if over && !x.Unread {
-		x.Over = true
+		x.Over = true // it was read as play, and ends with its exercise
 	}
 }
 

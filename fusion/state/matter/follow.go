@@ -10,6 +10,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
+// This file applies events to matters. It turns an event's object into a cause (see cause.go), and adds that to a
+// matter as a new part, or updates the part that it is already.
+
 // Concerns reports whether a type of event can change a matter.
 func Concerns(eventType string) bool {
 	switch eventType {
@@ -21,19 +24,21 @@ func Concerns(eventType string) bool {
 
 // Follow brings the matters up to date with an event.
 func (b *Book) Follow(e state.Event) {
+	if !Concerns(e.Type) {
+		return
+	}
 	switch {
-	case !Concerns(e.Type):
 	case !b.HasRoom():
 		b.FallBehind()
 	case !e.Gone:
 		b.follow(e.Data)
-	case e.Type == "person_status":
+	case e.Type == "person_status": // a deleted status is named by its unit, other objects by their IDs
 		if unit, err := fusion.ParseNumber(e.Key, b.site.Number); err == nil {
-			b.lose(SupportID(unit))
+			b.noteDeleted(SupportID(unit))
 		}
 	default:
 		if id, err := fusion.ParseID(e.Key); err == nil {
-			b.lose(id)
+			b.noteDeleted(id)
 		}
 	}
 }
@@ -81,9 +86,11 @@ func (b *Book) followReport(r state.Report) {
 		return
 	}
 	report := b.causeOfReport(r)
-	if b.note(report); report.Kind != Casualties {
+	b.note(report)
+	if report.Kind != Casualties {
 		return
 	}
+	// The plea that announced the report, or the message that carried it, joins the incident's matter.
 	for _, id := range []fusion.ID{r.PleaID(), r.Message} {
 		if m, there := kv.Get[state.Message](b.store, table.Message.OfID(id)); there && m.DeskReader() != nil {
 			text := b.causeOfText(m)
@@ -98,10 +105,11 @@ func (b *Book) noteSaid(p Part, exercise string) {
 	if p.Unit == 0 || p.Unit == state.DutyRoom(p.Unit) {
 		return
 	}
-	for _, mark := range slices.Compact([]string{"", exercise}) {
+	for _, mark := range slices.Compact([]string{"", exercise}) { // a real matter goes before the exercise's
 		m := b.openAbout(AboutPerson(p.Unit, "", p.Object, p.ID, mark))
 		if m != nil && slices.ContainsFunc(m.Parts, Part.risksLife) && p.Since >= m.Opened && m.indexOf(p.ID) < 0 {
-			if p.Kind, p.Over = Said, true; b.makeRoom(m) {
+			p.Kind, p.Over = Said, true
+			if b.makeRoom(m) {
 				b.add(m, p)
 			}
 			return
@@ -114,10 +122,10 @@ func (b *Book) note(x cause) {
 	m, i := b.find(x.ID)
 	switch {
 	case m == nil:
-		if x.isLive() {
+		if x.needsMatter() {
 			b.join(x)
 		}
-	case m.State == Ended && x.isAnew(m.Parts[i]):
+	case m.State == Ended && x.waitsAgain(m.Parts[i]):
 		b.join(x)
 	case m.State == Ended:
 		if x.result != nil {
@@ -125,7 +133,8 @@ func (b *Book) note(x cause) {
 		}
 	case x.superseded:
 		b.remove(m, i)
-	case string(tail(m.About)) != string(tail(x.about)) && x.isLive(): // it was marked or made real, or merged
+	case string(aboutSuffix(m.About)) != string(aboutSuffix(x.about)) && x.needsMatter():
+		// The part belongs to another matter: it has got or lost an exercise's mark, or its incident was merged.
 		b.remove(m, i)
 		b.join(x)
 	default:
@@ -133,12 +142,13 @@ func (b *Book) note(x cause) {
 	}
 }
 
-// isLive reports whether the object itself says that something is owed.
-func (x cause) isLive() bool { return x.Unread || (x.Object == AlertObject && !x.Over) }
+// needsMatter reports whether the object itself says that something is owed.
+func (x cause) needsMatter() bool { return x.Unread || (x.Object == AlertObject && !x.Over) }
 
-// isAnew reports whether an object waits again after it was read, as when more texts are gathered into a message.
-func (x cause) isAnew(old Part) bool { return x.Unread && !old.Unread && !x.readInMatter }
+// waitsAgain reports whether an object is unread again after it was read, as when a message gathers more texts.
+func (x cause) waitsAgain(old Part) bool { return x.Unread && !old.Unread && !x.readInMatter }
 
+// join adds a cause as a new part to the open matter about its person or incident, or opens one.
 func (b *Book) join(x cause) {
 	if x.superseded {
 		return
@@ -154,7 +164,8 @@ func (b *Book) join(x cause) {
 		m.Safe = 0
 	}
 	inDanger := slices.ContainsFunc(m.Parts, func(p Part) bool { return p.risksLife() && !p.Over })
-	if x.risksLife() && x.Object != AlertObject && !inDanger { // whoever had the matter knows of no danger
+	// The matter waits anew, since its taker knows of no danger. A new alert makes it wait anyway, by sounding.
+	if x.risksLife() && x.Object != AlertObject && !inDanger {
 		m.TakenBy, m.TakenAt, m.Position, m.Passed = "", 0, 0, false
 	}
 	if b.beforeUpgrade && !x.IsOwnCarrier() { // a count would start anew at each reading, but the time only grows
@@ -165,11 +176,12 @@ func (b *Book) join(x cause) {
 	b.noteOutcome(m, x, m.TakenBy == "")
 }
 
+// update brings the part with index i up to date. A further press or text counts as news, and cancels "I am safe".
 func (b *Book) update(m *Matter, i int, x cause) {
 	m.noteReal(x)
 	old, p := m.Parts[i], x.Part
 	p.N, p.Since = old.N, old.Since
-	if x.isAnew(old) {
+	if x.waitsAgain(old) {
 		m.News, m.Safe = m.News+1, 0
 		p.N, p.Since = m.News, x.Since
 	} else {
@@ -180,7 +192,9 @@ func (b *Book) update(m *Matter, i int, x cause) {
 			m.News, m.Safe = m.News+1, 0
 		}
 	}
-	if m.Parts[i] = p; old.TakenBy == "" || (x.result != nil && !old.Over) {
+	m.Parts[i] = p
+	wasUntaken, hasJustEnded := old.TakenBy == "", x.result != nil && !old.Over
+	if wasUntaken || hasJustEnded {
 		b.noteOutcome(m, x, m.TakenBy == "" || old.Sounds())
 	} else if x.result != nil {
 		m.AddResult(*x.result)
@@ -197,7 +211,8 @@ func (m *Matter) noteReal(x cause) {
 // SameMoment is how far apart a text, and the alert that it raises, may be recorded.
 const SameMoment = state.Millis(3000)
 
-// noteOutcome passes the taking or the end of a part on to its matter. mayTake says that the matter was waiting for it.
+// noteOutcome passes the taking or the end of a part on to its matter. mayTake says that the part's taker becomes the
+// matter's, since the matter was waiting.
 func (b *Book) noteOutcome(m *Matter, x cause, mayTake bool) {
 	if !IsLocal(x.TakenBy) && !b.speaksFor(x.Part, m) {
 		return
@@ -212,7 +227,7 @@ func (b *Book) noteOutcome(m *Matter, x cause, mayTake bool) {
 	if !x.endedAtDesk {
 		return // the caller has undone one press
 	}
-	// The end of an alert is that of its whole matter, apart from other alerts and from what has come since.
+	// Clearing an alert ends the whole matter, except for other alerts and for what has come unread since the last press.
 	for i, p := range m.Parts {
 		if isNews := p.Unread && p.TakenBy == "" && p.Since > x.lastPress+SameMoment; !isNews && p.Object != AlertObject {
 			m.Parts[i].Over = true
@@ -220,8 +235,8 @@ func (b *Book) noteOutcome(m *Matter, x cause, mayTake bool) {
 	}
 }
 
-// speaksFor reports whether what another site does about a part counts for its whole matter. A carrier from below
-// doesn't speak for somebody who belongs elsewhere, and may have asked this site for more.
+// speaksFor reports whether what another site does about a part counts for its whole matter. It doesn't for the carrier
+// of a site below if the person belongs outside that site's subtree: they may have asked this site for more.
 func (b *Book) speaksFor(p Part, m *Matter) bool {
 	if !p.Far || m.Unit == 0 || m.Unit.Site() == p.Unit.Site() {
 		return true
@@ -229,8 +244,9 @@ func (b *Book) speaksFor(p Part, m *Matter) bool {
 	return state.TreeOf(b.store).Within(m.Unit.Site(), p.Unit.Site())
 }
 
-// lose notes that a part's object is deleted. If a life was at risk, a person still has to end the matter.
-func (b *Book) lose(id fusion.ID) {
+// noteDeleted ends a part whose object is deleted. If it is no alert and a life was at risk, a person must still end
+// it.
+func (b *Book) noteDeleted(id fusion.ID) {
 	if m, i := b.find(id); m != nil && m.State != Ended {
 		if p := &m.Parts[i]; p.Object == AlertObject || !p.risksLife() {
 			p.Over, p.Unread = true, false

@@ -25,16 +25,16 @@ const (
 	Said       Kind = "said"   // whatever else a person in danger has written or spoken
 )
 
-// The kinds that the queue reads from other objects, which keep their own accounts.
+// These kinds are never stored in a matter. The queue reads them from other objects, which have their own state.
 const (
 	Order       Kind = "order"        // people have yet to confirm an order to evacuate
 	HeldWarning Kind = "held_warning" // a received warning goes out only when a dispatcher has decided
 	Signoff     Kind = "signoff"      // a warning or a response level waits for its signer, or was rejected
 	Overdue     Kind = "overdue"      // people haven't confirmed an order, a warning or a call list in time
 	Unconfirmed Kind = "unconfirmed"  // a warning or a call list has people to call, or people whom nothing reaches
-	DarkSite    Kind = "dark_site"
-	Deadline    Kind = "deadline" // one of our own reports is due
-	Standing    Kind = "standing" // an order asks nobody any more, and waits to be called off
+	DarkSite    Kind = "dark_site"    // another site has fallen silent
+	Deadline    Kind = "deadline"     // one of our own reports is due
+	Standing    Kind = "standing"     // an order asks nobody any more, and waits to be called off
 )
 
 // byUrgency lists the kinds. The stored order of the open matters follows from it: see Place.
@@ -57,8 +57,8 @@ type Place struct {
 	Key             string
 }
 
-// Compare puts lives first, and among those the untaken ones. Then real things come before an exercise's, and then the
-// earliest.
+// Compare puts risks to life first, and within each half the untaken before the taken. It then sorts by kind, puts real
+// things before an exercise's, and at last sorts by time.
 func (p Place) Compare(q Place) int {
 	return cmp.Or(cmp.Compare(p.urgency(), q.urgency()), cmp.Compare(max(p.Time, 0), max(q.Time, 0)),
 		cmp.Compare(p.Key, q.Key))

@@ -88,19 +88,20 @@ func (p Part) IsOwed() bool { return !p.Over || (p.Unread && p.Kind != Said) }
 // Sounds reports whether the part is an alert that nobody has taken.
 func (p Part) Sounds() bool { return p.Object == AlertObject && !p.Over && p.TakenBy == "" }
 
-// IsOwnCarrier reports whether this site has raised the part for something that nobody came for.
+// IsOwnCarrier reports whether the part is a carrier of this site: an alert that the system has raised because no
+// dispatcher came for other parts.
 func (p Part) IsOwnCarrier() bool { return p.Carrier && !p.Far }
 
 func (p Part) risksLife() bool { return p.Kind.RisksLife() }
 
-// Repeats reports whether a part is a carrier of this site that adds nothing to the others. That of an emergency call
-// does, since no other part says that a life is at risk.
+// Repeats reports whether a part is a carrier of this site that adds nothing to the other parts. The carrier of an
+// emergency call does add something, since no other part says that a life is at risk.
 func (m Matter) Repeats(p Part) bool {
 	isGrave := func(q Part) bool { return q.risksLife() && !q.IsOwnCarrier() }
 	return p.IsOwnCarrier() && (!p.risksLife() || slices.ContainsFunc(m.Parts, isGrave))
 }
 
-// Shown lists the parts that say something, or all if none does.
+// Shown lists the parts without the carriers that only repeat others, or all parts if none would be left.
 func (m Matter) Shown() []Part {
 	if others := slices.DeleteFunc(slices.Clone(m.Parts), m.Repeats); len(others) > 0 {
 		return others
@@ -110,7 +111,7 @@ func (m Matter) Shown() []Part {
 
 // Lead returns the part that gives the matter its kind: the gravest one that is owed, and of those the first.
 func (m Matter) Lead() Part {
-	standing := func(p Part) int {
+	owedRank := func(p Part) int {
 		switch {
 		case !p.Over:
 			return 0
@@ -125,7 +126,7 @@ func (m Matter) Lead() Part {
 		return Part{}
 	}
 	return slices.MinFunc(m.Shown(), func(a, b Part) int {
-		return cmp.Or(cmp.Compare(harmless(a), harmless(b)), cmp.Compare(standing(a), standing(b)),
+		return cmp.Or(cmp.Compare(harmless(a), harmless(b)), cmp.Compare(owedRank(a), owedRank(b)),
 			cmp.Compare(a.Kind.rank(), b.Kind.rank()), cmp.Compare(a.Since, b.Since))
 	})
 }
@@ -156,8 +157,8 @@ func (m Matter) indexOf(part fusion.ID) int {
 // maxResults is far more than the desks that end one matter.
 const maxResults = 16
 
-// AddResult keeps a result, unless it repeats one. An alert's end comes from another site without its words, which
-// may follow.
+// AddResult keeps a result, unless it repeats one. Another site tells an alert's end without the result's text, so a
+// later result of the same user fills that in.
 func (m *Matter) AddResult(r Result) {
 	for i, old := range m.Results {
 		if old.By == r.By && (old.Text == r.Text || old.Text == "" || r.Text == "") {
@@ -191,7 +192,7 @@ func (m Matter) CheckSeen(news int) error {
 	return nil
 }
 
-// hasGraveAfter reports whether a call for help has come after one of the parts.
-func (m Matter) hasGraveAfter(i int) bool {
+// hasCallForHelpAfter reports whether a call for help has come after the part with index i.
+func (m Matter) hasCallForHelpAfter(i int) bool {
 	return slices.ContainsFunc(m.Parts[i+1:], func(p Part) bool { return p.risksLife() && !p.Carrier })
 }

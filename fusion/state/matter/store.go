@@ -11,11 +11,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// This file has the matters' keys and indexes, and the queries. Each index has a matter's ID as its value.
+// This file has the matters' keys and indexes, and the queries. Each index has a matter's ID as its value. Open matters
+// are sorted by their Place in the queue, in two lists: the minor ones (see Matter.IsMinor), and all others ("major").
 
 func matterKey(id fusion.ID) kv.Key   { return table.Matter.Named("m").ID(id) }
 func partKey(part fusion.ID) kv.Key   { return table.Matter.Named("p").ID(part) }
-func aboutKey(about fusion.ID) kv.Key { return append(table.Matter.Named("a"), tail(about)...) }
+func aboutKey(about fusion.ID) kv.Key { return append(table.Matter.Named("a"), aboutSuffix(about)...) }
 func totalsKey() kv.Key               { return table.Matter.Named("t") }
 func behindKey() kv.Key               { return table.Matter.Named("b") }
 func majorKey() kv.Key                { return table.Matter.Named("q") }
@@ -44,9 +45,9 @@ type Totals struct {
 // count adds a matter to the totals, or takes it out if sign is -1.
 func (t *Totals) count(m Matter, sign int) {
 	switch {
-	case m.ID.IsZero() || m.State == Ended:
+	case m.ID.IsZero() || m.State == Ended: // only open matters are counted
 	case m.IsMinor():
-		t.Minor = maps.Collect(maps.All(t.Minor))
+		t.Minor = maps.Collect(maps.All(t.Minor)) // a copy, as in counted
 		if t.Minor[m.Exercise] = counted(t.Minor[m.Exercise], m, sign); len(t.Minor[m.Exercise]) == 0 {
 			delete(t.Minor, m.Exercise)
 		}
@@ -55,7 +56,7 @@ func (t *Totals) count(m Matter, sign int) {
 	}
 }
 
-// counted returns a new map, since other readers share that of a decoded record.
+// counted adds a matter's parts to the counts. It returns a new map, since other readers share a decoded record's.
 func counted(before map[Kind]int, m Matter, sign int) map[Kind]int {
 	after := maps.Collect(maps.All(before))
 	for _, p := range m.Shown() {
@@ -130,30 +131,30 @@ func OpenAbout(r kv.Source, about fusion.ID) (Matter, bool) {
 
 // Open lists all open matters, the minor ones last.
 func Open(r kv.Source) []Matter {
-	return slices.Concat(Major(r, "", kv.NoLimit), listed(r, minorKey(), nil, kv.Ascending, kv.NoLimit))
+	return slices.Concat(Major(r, "", kv.NoLimit), readIndex(r, minorKey(), nil, kv.Ascending, kv.NoLimit))
 }
 
 // Major lists the open matters that aren't minor, by their places. It begins after a Place, if one is given.
 func Major(r kv.Source, after string, limit int) []Matter {
-	return listed(r, majorKey(), majorKey().Text(after+"\x00"), kv.Ascending, limit)
+	return readIndex(r, majorKey(), majorKey().Text(after+"\x00"), kv.Ascending, limit)
 }
 
 // Minor lists the minor matters of an exercise, or the real ones.
 func Minor(r kv.Source, exercise string, limit int) []Matter {
-	return listed(r, minorKeyOf(exercise), nil, kv.Ascending, limit)
+	return readIndex(r, minorKeyOf(exercise), nil, kv.Ascending, limit)
 }
 
-// EndedBefore lists the matters that ended before another one, the latest first. A zero one begins with the latest.
+// EndedBefore lists the matters that ended before later, the latest first. If later is zero, it begins with the latest.
 func EndedBefore(r kv.Source, later Matter, limit int) []Matter {
 	if later.ID.IsZero() {
-		return listed(r, table.MatterEnded.Key(), nil, kv.Descending, limit)
+		return readIndex(r, table.MatterEnded.Key(), nil, kv.Descending, limit)
 	}
-	all := listed(r, table.MatterEnded.Key(), listKey(later), kv.Descending, limit+1)
+	all := readIndex(r, table.MatterEnded.Key(), listKey(later), kv.Descending, limit+1)
 	all = slices.DeleteFunc(all, func(m Matter) bool { return m.ID == later.ID })
 	return all[:min(len(all), limit)]
 }
 
-func listed(r kv.Source, index, from kv.Key, reverse bool, limit int) (list []Matter) {
+func readIndex(r kv.Source, index, from kv.Key, reverse bool, limit int) (list []Matter) {
 	var ids []fusion.ID
 	kv.Scan(r, index, from, reverse, func(_ kv.Key, id []byte) bool {
 		ids = append(ids, fusion.ID(id))

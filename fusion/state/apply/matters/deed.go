@@ -12,26 +12,30 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// onMatter finds the matter of a deed, and stores it afterwards.
+// This file applies the commands about a matter: take it, pass it on, end it, and say that its caller is safe. Their
+// payload is a matter.Deed. A matter.Book holds the matters that a command changes, until closeBook stores them.
+
+// onMatter makes a command of run: it finds the matter that the payload names, and stores it afterwards.
 func onMatter(
 	run func(*apply.Change, *matter.Book, *matter.Matter, matter.Deed) error,
 ) func(*apply.Change, matter.Deed) error {
 	return func(c *apply.Change, d matter.Deed) error {
 		b := bookOf(c)
-		closeBook(c, b) // it catches up, if it is behind
+		closeBook(c, b) // first finish the work on matters that earlier commands had no room for
 		m := b.Matter(d)
 		if m == nil {
 			return refuse.Missing("matter_unknown", "no matter %s", d.Matter)
 		}
 		err := run(c, b, m, d)
-		if c.Target = m.ID.String(); err == nil {
+		c.Target = m.ID.String()
+		if err == nil {
 			closeBook(c, b)
 		}
 		return err
 	}
 }
 
-// take covers the parts that have no command of their own for it: see dispatch.Matters.
+// take takes the parts that have no command of their own for that, such as missed calls: see dutyroom.Matters.
 func take(c *apply.Change, b *matter.Book, m *matter.Matter, d matter.Deed) error {
 	if m.State != matter.Ended {
 		b.Take(m, c.Cmd.By, d.News)
@@ -99,9 +103,10 @@ var inChinese = map[matter.Kind]string{
 	matter.Report: "报告",
 }
 
-// saySafe leaves the decision to a dispatcher, since a caller may be mistaken or confused.
+// saySafe notes that the caller says they are safe. Only a dispatcher ends the matter, since a caller may be mistaken.
 func saySafe(c *apply.Change, b *matter.Book, m *matter.Matter, _ matter.Deed) error {
-	isOutdated := c.IsHandedIn() && b.HasCallAfter(m, c.At()) // it has waited at a node without a quorum
+	// The command may have waited at a node without a quorum, while the person called for help again.
+	isOutdated := c.IsHandedIn() && b.HasCallAfter(m, c.At())
 	if m.State != matter.Ended && m.Safe == 0 && !isOutdated {
 		m.Safe = c.At()
 	}

@@ -16,8 +16,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// An alert's own op says who took it first, and that it has ended. This op tells the sites above and below what that
-// can't: the same of a plea, a change of hands, the result, and that the caller is safe.
+// Each site has its own matter. An alert's op tells other sites who took the alert first, and that it has ended. A
+// toldOp tells the sites above and below the rest: who took or ended a plea, that a matter was passed on, its result,
+// and that the caller is safe.
 
 type toldOp struct {
 	Parts   []fusion.ID `cbor:"1,keyasint"` // the alerts and pleas that it is about
@@ -27,15 +28,16 @@ type toldOp struct {
 	Safe    bool        `cbor:"5,keyasint,omitempty"`
 
 	Passed state.Millis `cbor:"6,keyasint,omitempty"` // as in matter.Told
-	Unread []fusion.ID  `cbor:"7,keyasint,omitempty"` // further pleas, of which only Safe is true
-	Awaits []fusion.ID  `cbor:"8,keyasint,omitempty"` // alerts on the same way, which this op may overtake
+	Unread []fusion.ID  `cbor:"7,keyasint,omitempty"` // pleas that nobody has read; only Safe applies to them
+	Awaits []fusion.ID  `cbor:"8,keyasint,omitempty"` // alerts that this op may overtake, and must then wait for
 }
 
 // toldOf returns what this site has done about a matter, apart from ending it, or false if the alerts' ops say it all.
 func toldOf(m matter.Matter) (x toldOp, isNews bool) {
 	x.Safe = m.Safe != 0
 	if matter.IsLocal(m.TakenBy) {
-		if x.TakenBy = m.TakenBy; m.Passed {
+		x.TakenBy = m.TakenBy
+		if m.Passed {
 			x.Passed = m.TakenAt
 		}
 	}
@@ -46,18 +48,18 @@ func toldOf(m matter.Matter) (x toldOp, isNews bool) {
 			x.Unread = append(x.Unread, p.ID)
 		}
 	}
-	return x, len(x.Parts) > 0 && (x.Safe || x.Passed != 0 || (hasPlea(m) && x.TakenBy != ""))
+	return x, len(x.Parts) > 0 && (x.Safe || x.Passed != 0 || (hasReadPlea(m) && x.TakenBy != ""))
 }
 
 func isReadPlea(p matter.Part) bool {
 	return p.Kind == matter.Plea && p.Object == matter.MessageObject && !p.Unread
 }
 
-func hasPlea(m matter.Matter) bool { return slices.ContainsFunc(m.Parts, isReadPlea) }
+func hasReadPlea(m matter.Matter) bool { return slices.ContainsFunc(m.Parts, isReadPlea) }
 
 func tellOtherSites(c *apply.Change, change matter.Change) {
 	m := change.After
-	before, wasNews := toldOf(change.Before) // that op may still wait for the link, and must then be replaced
+	before, wasNews := toldOf(change.Before) // the earlier op may still wait for a link, and must then be replaced
 	x, isNews := toldOf(m)
 	if (isNews || wasNews) && matter.IsLocal(c.Cmd.By) && string(c.Encode(before)) != string(c.Encode(x)) {
 		tell(c, m, "matter "+m.ID.String(), x)
@@ -65,7 +67,8 @@ func tellOtherSites(c *apply.Change, change matter.Change) {
 	// A result is told once the whole matter has ended. Each has its own op, so that none replaces another.
 	for i, r := range m.Results {
 		wasTold := change.Before.State == matter.Ended && slices.Contains(change.Before.Results, r)
-		if m.State == matter.Ended && matter.IsLocal(r.By) && !wasTold && (r.Text != "" || hasPlea(m)) {
+		addsToAlertOps := r.Text != "" || hasReadPlea(m)
+		if m.State == matter.Ended && matter.IsLocal(r.By) && !wasTold && addsToAlertOps {
 			x.EndedBy, x.Result = r.By, r.Text
 			tell(c, m, fmt.Sprint("matter ", m.ID, " result ", i), x)
 		}
@@ -91,7 +94,8 @@ func sitesConcerned(c *apply.Change, parts []fusion.ID) (sites []fusion.Site) {
 		a, _ := kv.Get[state.Alert](c, table.Alert.OfID(id))
 		m, _ := kv.Get[state.Message](c, table.Message.OfID(id))
 		sites = append(sites, cmp.Or(a.Unit, m.From).Site())
-		for _, k := range kv.Keys(c, table.Carriage.OfID(id), kv.NoLimit) { // our own plea may have gone down too
+		// There is a carriage for each site that a message was sent to. Our own plea may have gone to sites below too.
+		for _, k := range kv.Keys(c, table.Carriage.OfID(id), kv.NoLimit) {
 			sites = append(sites, k.LastSite())
 		}
 		for _, s := range above {
@@ -102,8 +106,8 @@ func sitesConcerned(c *apply.Change, parts []fusion.ID) (sites []fusion.Site) {
 	}
 	slices.Sort(sites)
 	return slices.DeleteFunc(slices.Compact(sites), func(s fusion.Site) bool {
-		inLine := slices.Contains(above, s) || isBelow(c, s, self)
-		return s == self || !inLine || !c.PeerOf(s).Enrolled() || apply.MayRun04(c, s)
+		aboveOrBelow := slices.Contains(above, s) || isBelow(c, s, self)
+		return s == self || !aboveOrBelow || !c.PeerOf(s).Enrolled() || apply.MayRun04(c, s)
 	})
 }
 
@@ -123,7 +127,7 @@ func fileNow(c *apply.Change, b *matter.Book, id fusion.ID) {
 	}
 }
 
-// takeTold believes a site about its own people, and about those of the sites below it.
+// takeTold applies another site's toldOp. A site is believed only about its own people and those of the sites below it.
 func takeTold(c *apply.Change, x toldOp, o *op.Op, _ uint64) error {
 	if !state.IsUpgraded(c) {
 		return state.ErrNeedsUpgrade

@@ -27,7 +27,7 @@ func Subject() apply.Subject {
 			command.MatterSafe: deed("matter.safe", saySafe),
 		},
 		Events: apply.Events{"matter": apply.EventOf[matter.Matter]},
-		// A thin link has no room for it. The other site's row then stays as it is, which is the safe side.
+		// The op waits for a fast link. Meanwhile the other site's matter stays as it is, which is the safe side.
 		Ops:       apply.Ops{op.MatterTold: apply.OnOp[toldOp]{FromSite: takeTold, Thin: op.Later}},
 		Retention: apply.RetainBy(apply.MessageAge, retain, endedBefore),
 		Hooks: func(on *apply.Hooks) {
@@ -43,7 +43,7 @@ func keepsMatters(c *apply.Change) bool { return state.IsUpgraded(c) && !c.IsTer
 
 func bookOf(c *apply.Change) *matter.Book { return matter.NewBook(c.Overlay, c.View(), c.At()) }
 
-// closeBook stores and announces what has changed.
+// closeBook stores the matters that have changed, emits their events, and tells other sites.
 func closeBook(c *apply.Change, b *matter.Book) []matter.Change {
 	changes := b.Close()
 	for _, x := range changes {
@@ -57,11 +57,12 @@ func closeBook(c *apply.Change, b *matter.Book) []matter.Change {
 	return changes
 }
 
+// followEvents runs at the end of each command, and brings the matters up to date with the command's events.
 func followEvents(c *apply.Change, events []state.Event) {
-	matters := func(e state.Event) bool {
+	isRelevant := func(e state.Event) bool {
 		return matter.Concerns(e.Type) || e.Type == "handover" || isReadFarAway(c, e)
 	}
-	if !keepsMatters(c) || (!slices.ContainsFunc(events, matters) && !matter.IsBehind(c)) {
+	if !keepsMatters(c) || (!slices.ContainsFunc(events, isRelevant) && !matter.IsBehind(c)) {
 		return
 	}
 	b := bookOf(c)
@@ -78,7 +79,8 @@ func followEvents(c *apply.Change, events []state.Event) {
 		takeCarriers(c, x)
 		sendWords(c, x.After)
 	}
-	for _, e := range events { // an SOS that has climbed hasn't changed its matter
+	// Passing an SOS to a site above doesn't change its matter, but the caller's messages must follow it there.
+	for _, e := range events {
 		if a, is := e.Data.(state.Alert); is && len(a.Calls) > 0 && a.State != state.AlertCleared {
 			m, _ := matter.Find(c.View(), a.ID)
 			sendWords(c, m)
@@ -86,12 +88,13 @@ func followEvents(c *apply.Change, events []state.Event) {
 	}
 }
 
-// takeCarriers takes our carrier when a dispatcher has just taken the last part that it carries. So the sites above
-// learn who is handling it.
+// takeCarriers takes our carriers, the alerts that the system raised for parts that nobody came for, when a dispatcher
+// has just taken the last such part. So the sites above learn who is handling the matter.
 func takeCarriers(c *apply.Change, x matter.Change) {
 	untaken := func(p matter.Part) bool { return p.Kind.RisksLife() && !p.Over && p.TakenBy == "" && !p.IsOwnCarrier() }
-	if !matter.IsLocal(c.Cmd.By) || c.Cmd.By == "system" || !slices.ContainsFunc(x.Before.Parts, untaken) ||
-		slices.ContainsFunc(x.After.Parts, untaken) || x.After.TakenBy == "" {
+	byOurUser := matter.IsLocal(c.Cmd.By) && c.Cmd.By != "system"
+	tookLast := slices.ContainsFunc(x.Before.Parts, untaken) && !slices.ContainsFunc(x.After.Parts, untaken)
+	if !byOurUser || !tookLast || x.After.TakenBy == "" {
 		return
 	}
 	b := bookOf(c)
@@ -106,12 +109,13 @@ func takeCarriers(c *apply.Change, x matter.Change) {
 // handOver passes the matters of a position's former occupant to the next one.
 func handOver(c *apply.Change, b *matter.Book, h state.Handover) {
 	if h.To == "" || h.To == h.From {
-		return // they are passed on when somebody sits down
+		return // the matters are passed on when the next person sits down
 	}
-	seats := kv.List[state.Position](c, table.Position.Key())
+	positions := kv.List[state.Position](c, table.Position.Key())
 	for _, m := range matter.Open(c) {
-		hasMoved := slices.ContainsFunc(seats, func(p state.Position) bool { return p.Occupant == m.TakenBy })
-		if m.TakenBy == "" || hasMoved || (m.TakenBy != h.From && m.Position != h.Position) {
+		takerIsSeated := slices.ContainsFunc(positions, func(p state.Position) bool { return p.Occupant == m.TakenBy })
+		belongsHere := m.TakenBy == h.From || m.Position == h.Position
+		if m.TakenBy == "" || takerIsSeated || !belongsHere { // a taker who has only changed positions keeps the matter
 			continue
 		}
 		if !b.HasRoom() {
@@ -123,7 +127,7 @@ func handOver(c *apply.Change, b *matter.Book, h state.Handover) {
 	}
 }
 
-// keepSecondResult is for a dispatcher who clears an alert that somebody else has just cleared.
+// keepSecondResult keeps the result of a dispatcher who clears an alert that somebody else has just cleared.
 func keepSecondResult(c *apply.Change, x state.AlertChange) {
 	author, _ := kv.Get[state.User](c, table.User.Named(c.Cmd.By))
 	if !keepsMatters(c) || !author.Dispatches() || x.Result == "" || state.CheckText(x.Result) != nil {
@@ -136,7 +140,7 @@ func keepSecondResult(c *apply.Change, x state.AlertChange) {
 	}
 }
 
-// adopt makes the matters of all that waits when an upgrade is confirmed.
+// adopt runs when an upgrade is confirmed. It makes matters of all that waits, since the previous release kept none.
 func adopt(c *apply.Change, from, _ uint32) {
 	if from <= state.PreviousVersion && keepsMatters(c) {
 		b := bookOf(c)

@@ -17,7 +17,7 @@ import (
 // sendWords sends a caller's messages to the sites above that have their SOS and lack them.
 func sendWords(c *apply.Change, m matter.Matter) {
 	self := c.Self().Number
-	if m.Unit.Site() != self || matter.PersonBehind(c, m.Unit) == 0 {
+	if m.Unit.Site() != self || matter.PersonBehind(c, m.Unit) == 0 { // not our unit, or a gateway for many people
 		return
 	}
 	for _, p := range m.Parts {
@@ -28,7 +28,7 @@ func sendWords(c *apply.Change, m matter.Matter) {
 		lacksSOS := func(s fusion.Site) bool { return !sos.CallsInvolve(s) && !c.SharedWith(sos.Group, s) }
 		for _, site := range slices.DeleteFunc(slices.Clone(state.SitesAbove(c, self)), lacksSOS) {
 			for _, words := range wordsAfter(c, m, sos) {
-				if c.Roomy() { // the rest goes with the matter's next change
+				if c.Roomy() { // beyond the command's write limit, the rest goes with the matter's next change
 					c.CopyToDutyRoom(words, site)
 				}
 			}
@@ -57,8 +57,8 @@ func isReadFarAway(c *apply.Change, e state.Event) bool {
 		r.Recipient.Site() != c.Self().Number
 }
 
-// noteTakersReading counts a caller's words as read here when the site that has taken their matter has read them.
-// Another site's reading doesn't count, or the taker might never see them.
+// noteTakersReading counts a caller's message as read here when the site that has taken their matter has read it. A
+// third site's reading doesn't count, or the taker might never see the message.
 func noteTakersReading(c *apply.Change, b *matter.Book, r state.Receipt) {
 	m := b.Matter(matter.Deed{Part: r.Message})
 	if m == nil || matter.SiteOf(m.TakenBy) != state.SiteName(r.Recipient.Site()) {
