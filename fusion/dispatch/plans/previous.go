@@ -6,11 +6,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// Until an upgrade from release 0.4 is confirmed, a step can't name its API key, and runs with all rights of the user.
-// So a key's request is checked when it comes. This file is deleted after the next release.
+// A plan consists of steps, such as sending a warning, which run later in the name of the user who asked for them. If
+// the request came with an API key, the steps store its ID and get only its rights. Release 0.4 can't store that, so
+// until the upgrade is confirmed the key's rights are checked at once. This file is deleted after the next release.
 
-// KeyOf returns the API key that limits the steps which an actor's request adds, or zero. If steps can't name a key
-// yet, it refuses a key that lacks a right for one of them.
+// KeyOf returns the ID of the actor's API key, to be stored with the steps that a request adds, or zero if the actor
+// has used no key. Before the upgrade is confirmed it always returns zero: it then calls added to list those steps, and
+// refuses the request if the key lacks the right for one of them.
 func KeyOf(r state.Record, by *dispatch.Actor, added func(*state.View) ([]state.Step, error)) (fusion.ID, error) {
 	if !by.ByKey {
 		return fusion.ID{}, nil
@@ -29,14 +31,16 @@ func KeyOf(r state.Record, by *dispatch.Actor, added func(*state.View) ([]state.
 	})
 }
 
-// StepsOfLevel returns the steps that a start, or a change of a run's level, adds.
+// StepsOfLevel lists, for KeyOf, the steps that are added when a plan is started or its response level changes. x
+// describes that request, whether or not it needs a sign-off.
 func StepsOfLevel(v *state.View, x state.Signoff) ([]state.Step, error) {
 	run, content := RunAndPlan(v, x)
 	runs := func(s state.Step) bool { return s.RunsOnChange(run.Level, x.Level.Level) }
 	return dispatch.Filter(content.Steps, runs), nil
 }
 
-// StepsRepeated returns the step that a repetition adds, if there is one.
+// StepsRepeated lists, for KeyOf, the step that is added when a dispatcher repeats step n of a run (a plan that was
+// started). The list is empty if the run has no such step.
 func StepsRepeated(v *state.View, run fusion.ID, n int) (list []state.Step, _ error) {
 	steps, err := v.RunSteps(run)
 	for _, s := range steps {

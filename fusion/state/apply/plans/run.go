@@ -131,7 +131,7 @@ func levelOver(r state.PlanRun, s state.RunStep) bool {
 	return s.Step.Level != state.AtEnd && (r.Ended != 0 || !s.Step.InForce(r.Level))
 }
 
-// stepStale reports whether a step must not begin any more.
+// stepStale reports whether a step must not begin any more, since its level or its exercise is over.
 func stepStale(c *apply.Change, s state.RunStep) bool {
 	r, _ := kv.Get[state.PlanRun](c, state.RunKey(s.Run))
 	site, _ := kv.Get[state.Site](c, table.Site.Key())
@@ -139,13 +139,13 @@ func stepStale(c *apply.Change, s state.RunStep) bool {
 }
 
 // closeSteps closes the steps whose level is over. A running step is closed when its outcome comes. The end
-// of a run must never be refused for its size: once the command has no room for more writes (Roomy), the
+// of a run must never be refused for its size: once the command nears its write limit (Roomy is false), the
 // remaining steps are left, and cancelled when they are due.
 func closeSteps(c *apply.Change, r state.PlanRun) {
 	for _, s := range kv.List[state.RunStep](c, state.RunStepsKey(r.ID)) {
 		// A step with Again runs anew at each change of level.
 		if s.Step.Again && s.Step.Kind == state.MessageStep && c.Roomy() {
-			stopCalling(c, s) // it tells of the old level, and might arrive after the new one
+			stopCalling(c, s) // its message tells of the old level, and might arrive after the new one
 		}
 		if s.Step.Again && s.Step.Kind == state.CallStep && c.Roomy() {
 			notices.StopNotices(c, s.Result.Objects) // the new level's list calls the same people
@@ -161,7 +161,7 @@ func closeSteps(c *apply.Change, r state.PlanRun) {
 }
 
 // closeStep cancels a step that isn't over, or closes what it has opened. It reports whether the step changed.
-// Conferences stay, since people may be talking; warnings too, since they have their own end.
+// A conference goes on, since people may be talking. So does a warning, which has its own end.
 func closeStep(c *apply.Change, r state.PlanRun, s *state.RunStep) bool {
 	stopCalling(c, *s)
 	switch {
@@ -178,7 +178,7 @@ func closeStep(c *apply.Change, r state.PlanRun, s *state.RunStep) bool {
 		restoreTimes(c, r, s.Result)
 	case s.Step.Kind == state.GroupStep && r.Ended != 0: // people still talk there after a level is lowered
 		endGroups(c, s.Result.Groups, s.Began)
-	case s.Step.Kind != state.CamerasStep: // a cameras step is only marked as closed; other kinds stay
+	case s.Step.Kind != state.CamerasStep: // a cameras step is only marked as closed; the rest isn't closed at all
 		return false
 	}
 	s.Closed = true
@@ -252,7 +252,8 @@ func restoreTimes(c *apply.Change, r state.PlanRun, o state.StepOutcome) {
 func endGroups(c *apply.Change, groups []fusion.Number, opened state.Millis) {
 	for _, n := range groups {
 		g, _ := kv.Get[state.Group](c, table.Group.Of(n))
-		if g.Kind != state.TemporaryGroup || g.Ends != opened+state.RunGroupLife || g.Ends <= c.At()+keepGroupAfterRun {
+		isStepsGroup := g.Kind == state.TemporaryGroup && g.Ends == opened+state.RunGroupLife
+		if !isStepsGroup || g.Ends <= c.At()+keepGroupAfterRun {
 			continue
 		}
 		g.Ends, g.Revision = c.At()+keepGroupAfterRun, c.NextSeq()

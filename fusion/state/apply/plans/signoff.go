@@ -45,7 +45,7 @@ func askSignoff(c *apply.Change, x state.Signoff) error {
 		c.Set(table.FileRef.Named(hash).ID(x.ID), kv.Present)
 	}
 	saveSignoff(c, x)
-	logSignoff(c, x, "提请签发，尚未发出")
+	logSignoff(c, x, "提请签发，尚未发出") // "sign-off requested, not sent yet"
 	callSigners(c, x)
 	c.Detail = x.Title
 	return nil
@@ -112,7 +112,8 @@ func saveSignoff(c *apply.Change, x state.Signoff) {
 	c.Emit("signoff", x.ID.String(), x)
 }
 
-// logSignoff writes into the duty log. The entry has the request's mark: a real warning stays real in an exercise.
+// logSignoff writes into the duty log. The entry has the request's exercise mark, and not the site's: a real warning
+// stays real during an exercise.
 func logSignoff(c *apply.Change, x state.Signoff, what string) {
 	c.PutEntry(state.Entry{ID: c.OpID("signoff " + x.ID.String()), Kind: state.NoteEntry, Text: x.Title + "：" + what,
 		At: c.At(), By: c.Cmd.By, Exercise: x.Exercise})

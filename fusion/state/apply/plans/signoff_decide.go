@@ -14,7 +14,7 @@ import (
 )
 
 // This file decides requests for a sign-off. A signer signs or rejects one. A request may also be withdrawn, or be
-// overridden, which carries it out without a signer once their time to answer is over.
+// overridden, which carries it out without a signer once the signers' time to answer is over.
 
 // onDecision declares a command that decides on a request.
 func onDecision(audit string, decide func(*apply.Change, state.Signoff,
@@ -65,7 +65,7 @@ func rejectSignoff(c *apply.Change, x state.Signoff, s state.Signature) error {
 	saveSignoff(c, x)
 	notices.StopNotices(c, []fusion.ID{x.CallList()})
 	finishHeldStep(c, x, state.StepFailed, state.StepOutcome{Reason: "signoff_rejected"})
-	logSignoff(c, x, s.Name+"退回，未发出"+state.InBrackets(s.Note))
+	logSignoff(c, x, s.Name+"退回，未发出"+state.InBrackets(s.Note)) // "rejected by …, not sent"
 	return nil
 }
 
@@ -77,13 +77,14 @@ func withdrawSignoff(c *apply.Change, x state.Signoff, s state.Signature) error 
 
 func abandonSignoff(c *apply.Change, x state.Signoff, why string) {
 	if x.Rejected == nil {
-		logSignoff(c, x, "已撤回，未发出"+state.InBrackets(why))
+		logSignoff(c, x, "已撤回，未发出"+state.InBrackets(why)) // "withdrawn, not sent"
 	}
 	deleteSignoff(c, x)
 }
 
 // carryOutSignoff sends the warning or sets the level, and puts the signature on it.
 func carryOutSignoff(c *apply.Change, x state.Signoff, s state.Signature) error {
+	// The warning may be an "arrival": one from outside that was set aside for a dispatcher's decision.
 	arrival, wasAside := kv.Get[state.WarningArrival](c, state.ArrivalKey(x.Object))
 	if x.Outdated(c, c.At()) || arrival.Why == state.ArrivalReplaced {
 		return refuse.Conflict("signoff_outdated", "the warning, plan or response has changed or ended meanwhile: ask anew")
@@ -155,7 +156,7 @@ func withdrawSignoffOf(c *apply.Change, s state.RunStep) {
 	}
 	for _, x := range kv.List[state.Signoff](c, table.Signoff.Key()) {
 		if x.Run == s.Run && x.Step == s.N {
-			abandonSignoff(c, x, "预案步骤已取消")
+			abandonSignoff(c, x, "预案步骤已取消") // "the plan's step was cancelled"
 		}
 	}
 }
@@ -165,7 +166,7 @@ func withdrawExerciseSignoffs(c *apply.Change) {
 	for _, x := range kv.List[state.Signoff](c, table.Signoff.Key()) {
 		if x.Exercise != "" {
 			finishHeldStep(c, x, state.StepCancelled, state.StepOutcome{})
-			abandonSignoff(c, x, "演练结束")
+			abandonSignoff(c, x, "演练结束") // "the exercise has ended"
 		}
 	}
 }

@@ -61,7 +61,7 @@ func followIncident(c *apply.Change, x state.Incident, levelBefore uint8) {
 		ch.Learned, ch.Waived = cmp.Or(ch.Learned, x.Began), ""
 		limit := state.ReportRulesOf(c).Limits[x.Level].Written // minutes; 0: none
 		reportingUnderWay := ch.Sent > 0 && !ch.Final
-		if reportingUnderWay && limit > 0 {
+		if reportingUnderWay && limit > 0 { // a graver level makes a follow-up due, at the time Raised
 			ch.Raised = state.Earliest(ch.Raised, c.At()+state.Minutes(limit))
 		}
 	}

@@ -16,8 +16,8 @@ import (
 // A coded report is a report in a short, fixed form that travels as the text of an ordinary message, so terminals
 // and radios need nothing new to send one. This file turns such messages into incoming reports.
 
-// takeCoded makes a report of a message whose text is a coded report. The message stays what it is, also if
-// the report is refused. The same text again is the same report, and may bring its photos.
+// takeCoded makes a report of a message whose text is a coded report. The message is kept even if the report
+// is refused. A message that repeats the text belongs to the same report, and may add photos to it.
 func takeCoded(c *apply.Change, m state.Message) error {
 	coded, isCoded := report.Parse(strings.TrimSpace(m.Text))
 	if !isCoded || c.IsTerminal() {
@@ -43,8 +43,9 @@ func takeCoded(c *apply.Change, m state.Message) error {
 		if i == 0 {
 			incident = e.Incident
 		}
+		// A second first report, or one after the incident was closed, is about another incident of that kind and place.
 		if r.Stage == state.FirstReport && (e.Stage == state.FirstReport || !kv.Has(c, table.IncidentOpen.OfID(e.Incident))) {
-			incident = fusion.ID{} // another incident of the same kind in the same county
+			incident = fusion.ID{}
 		}
 	}
 	r.Form.Photos = m.Attachments
@@ -140,7 +141,8 @@ func unindexCoded(c *apply.Change, r state.Report) {
 	if digest.IsZero() {
 		return
 	}
-	if c.Delete(digestKey(r.ID)); kv.IDAt(c, codedKey(r.Unit, digest)) == r.ID {
+	c.Delete(digestKey(r.ID))
+	if kv.IDAt(c, codedKey(r.Unit, digest)) == r.ID { // otherwise a later report has the same text
 		c.Delete(codedKey(r.Unit, digest))
 	}
 }

@@ -43,7 +43,7 @@ func advanceAfterReport(ch *state.ReportChain, now state.Millis) {
 	switch {
 	case ch.Final:
 		ch.Times, ch.Regular = nil, 0
-	case ch.Times == nil:
+	case ch.Times == nil: // the incident has no regular reports
 	case ch.Times.Every > 0:
 		ch.Regular = ch.Times.After(now)
 	case now >= ch.Regular-state.EarlyReportWindow:
@@ -52,7 +52,8 @@ func advanceAfterReport(ch *state.ReportChain, now state.Millis) {
 	ch.Raised = 0 // this report also covers a raised level
 }
 
-// casualtiesWithin is the most minutes for reporting more casualties. Consoles keep a far deadline out of the queue.
+// casualtiesWithin is the longest time, in minutes, for reporting further casualties. It is short because consoles
+// don't show a distant deadline in the queue.
 const casualtiesWithin = 60
 
 // oweCasualties makes a follow-up due if some incoming reports, the newest first, count more casualties than we have

@@ -119,7 +119,7 @@ func fileReport(c *apply.Change, r state.Report, incident fusion.ID) error {
 	}
 	news := []state.Report{r}
 	if ch.Waived != "" && state.IsUpgraded(c) && state.HasMoreCasualties(news, state.ReportsOf(c, r.Incident)) {
-		ch.Waived = "" // whoever waived the report didn't know of these
+		ch.Waived = "" // the dispatcher who waived the report didn't know of these casualties
 	}
 	oweCasualties(c, &ch, news)
 	saveReport(c, r)
@@ -187,7 +187,7 @@ func receiveReport(c *apply.Change, x state.ReportReceiving) error {
 	return nil
 }
 
-// endWaiting tells the sender that a report was taken over.
+// endWaiting takes a report off the waiting list, and tells its sender that it was taken over.
 func endWaiting(c *apply.Change, r state.Report) {
 	c.Delete(reportWaitingKey(r))
 	x, _ := kv.Get[state.Incident](c, table.Incident.OfID(r.Incident))
@@ -215,7 +215,7 @@ func endWaiting(c *apply.Change, r state.Report) {
 // Dispatchers see only the title of a waiting report, and somebody in danger may write 救命 ("help") in its
 // text.
 func announcePlea(c *apply.Change, r state.Report, written state.Millis) {
-	if !state.IsUpgraded(c) {
+	if !state.IsUpgraded(c) { // the previous release leaves this count out of the message's text
 		r.Form.Counts = maps.Clone(r.Form.Counts)
 		delete(r.Form.Counts, "injured")
 	}

@@ -21,7 +21,7 @@ import (
 func instructSender(c *apply.Change, r state.Report) fusion.ID {
 	to := r.Unit
 	if to == 0 && state.IsUpgraded(c) && !apply.MayRun04(c, r.Site) {
-		to = fusion.NewNumber(r.Site, 0)
+		to = fusion.NewNumber(r.Site, 0) // that site's duty room
 	}
 	if to == 0 || !hasNoteToSend(*r.Receipt) {
 		return fusion.ID{}
@@ -32,7 +32,7 @@ func instructSender(c *apply.Change, r state.Report) fusion.ID {
 	if !c.PostOwn(&m) {
 		return fusion.ID{}
 	}
-	if r.Unit != 0 { // a site gets it with the report's receipt
+	if r.Unit != 0 { // a site needs no op for the message, since the report's receipt brings the note
 		c.RelayMessage(m)
 	}
 	return m.ID
@@ -103,7 +103,7 @@ func hasNoteToSend(receipt state.ReportReceipt) bool {
 // instructionUnitName is the name of the message's sender if the site above hasn't named the note's writer.
 const instructionUnitName = "上级批示" // "instruction from above"
 
-// instructionUnit finds or makes the sender. It returns 0 if no number is free.
+// instructionUnit finds or makes the unit named instructionUnitName. It returns 0 if no number is free.
 func instructionUnit(c *apply.Change) fusion.Number {
 	key := table.Report.Named("instruction")
 	n, _ := kv.Get[fusion.Number](c, key)

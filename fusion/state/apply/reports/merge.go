@@ -29,8 +29,10 @@ func mergeReports(c *apply.Change, x state.ReportMerging) error {
 			return err
 		}
 	}
+	// The merged incident continues our reporting of the target, or of the duplicate if the target wasn't reported yet.
+	// The incoming reports of the other one may be news to the site above.
 	news := incomingAfter(c, from.Incident, 0)
-	if into.Sent == 0 { // the other's thread goes on
+	if into.Sent == 0 {
 		news = incomingAfter(c, into.Incident, 0)
 	}
 	into.Absorb(from)

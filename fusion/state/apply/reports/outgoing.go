@@ -87,12 +87,15 @@ func draftFor(c *apply.Change, x state.ReportDrafting) (state.Report, error) {
 // draft returns a report that is still a draft, and that nobody has changed since the given revision.
 func draft(c *apply.Change, id fusion.ID, revision uint64) (state.Report, error) {
 	r, err := findReport(c, id)
+	if err != nil {
+		return r, err
+	}
 	switch {
-	case err != nil:
 	case r.State != state.ReportDrafted:
 		err = refuse.Conflict("report_signed", "the report is no draft any more; correct it with a follow-up")
 	case c.IsProvisional() && !state.IsUpgraded(c):
 		err = fusion.E(fusion.CutOff, "no_quorum", "until the upgrade is confirmed, changing a draft needs a quorum")
+	// A command that a node without a quorum hands in names a revision of that node's record, which means nothing here.
 	case r.Revision != c.MeantRevision(revision, r.Revision) && !c.IsHandedIn():
 		err = refuse.Conflict("revision_conflict", "the draft was changed by somebody else: revision %d, you saw %d",
 			r.Revision, revision)
@@ -179,7 +182,7 @@ func signReport(c *apply.Change, x state.ReportSigning) error {
 		r.To, r.ToName = above.Site, cmp.Or(r.ToName, above.Name)
 	}
 	r.Former = formerRecipients(c, r)
-	if standIn := c.ReportsGoTo(); standIn.Site != above.Site {
+	if standIn := c.ReportsGoTo(); standIn.Site != above.Site { // the parent is cut off, so a site above it stands in
 		r.To, r.ToName, r.Former = standIn.Site, standIn.Name, append(state.Without(r.Former, standIn.Site), above.Site)
 	}
 	saveReport(c, r)

@@ -20,7 +20,7 @@ func redirectReports(c *apply.Change) {
 			continue
 		}
 		if !c.Roomy() {
-			c.Set(state.RedirectingKey(), kv.Present)
+			c.Set(state.RedirectingKey(), kv.Present) // the write limit is near, so continueRedirecting does the rest
 			return
 		}
 		redirectReport(c, r, parent)
@@ -82,7 +82,8 @@ func continueRedirecting(c *apply.Change) {
 	}
 }
 
-// redirectByStick sends the reports that wait for the parent to a site whose stick is here.
+// redirectByStick sends the reports that our parent lacks to a site above it, when a USB stick is written for that
+// site.
 func redirectByStick(c *apply.Change, x state.Meeting) {
 	for _, r := range state.ReportsForStick(c, x) {
 		if c.Roomy() {

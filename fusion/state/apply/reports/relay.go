@@ -112,7 +112,7 @@ func answerReport(c *apply.Change, r state.Report, knowsBriefs bool) {
 		x.Name = fusion.Shorten("（仅要点，正文未到）"+x.Name, state.MaxName) // "(brief only, text not here yet)"
 	}
 	letter := ledger.Letter{Op: o, About: about}
-	if m, there := instructionToSite(c, r); there { // this op carries it, so that its words cross a thin link once
+	if m, there := instructionToSite(c, r); there { // this op stands for the note's message, to spare a thin link
 		c.TellUnit(m.From, o.Precedence, []fusion.Site{r.Site})
 		x.Writer, letter.Message = m.From, m.ID
 	}
@@ -171,7 +171,7 @@ func takeSiteReport(c *apply.Change, r state.Report, o *op.Op) error {
 		}
 		moveToThread(c, old, r)
 		return nil
-	case there:
+	case there: // we have the brief, and this is the full report
 		defer moveToThread(c, old, r)
 		return completeBrief(c, old, r)
 	}
@@ -199,7 +199,8 @@ func moveToThread(c *apply.Change, old, r state.Report) {
 	if into := kv.IDAt(c, reportThreadKey(r)); into.IsZero() {
 		c.Set(reportThreadKey(r), old.Incident[:])
 	} else {
-		_ = mergeReports(c, state.ReportMerging{Incident: old.Incident, Into: into}) // refused if a dispatcher has dealt with it
+		// The merge is refused if a dispatcher has merged the incidents already, or closed the other one.
+		_ = mergeReports(c, state.ReportMerging{Incident: old.Incident, Into: into})
 	}
 }
 
@@ -257,7 +258,7 @@ func takeReportReceipt(c *apply.Change, x reportReceiptOp, o *op.Op, _ uint64) e
 	if err = cmp.Or(lookupErr, err); err != nil {
 		return err
 	}
-	if slices.Contains(r.Former, o.Origin) { // its note counts, but the report still waits for the new parent
+	if slices.Contains(r.Former, o.Origin) { // a former parent's note counts, but the report still waits
 		r.ToName = c.PeerOf(o.Origin).Name
 		instructDutyRoom(c, r, receipt, noteWriter(c, x, o))
 		return nil
@@ -265,10 +266,7 @@ func takeReportReceipt(c *apply.Change, x reportReceiptOp, o *op.Op, _ uint64) e
 	if r.Incoming || r.To != o.Origin {
 		return fusion.E(fusion.NotAllowed, "no_recipient", "report %s did not go to site %d", r.ID, o.Origin)
 	}
-	if slices.ContainsFunc([]state.Millis{x.Arrived, x.At}, func(t state.Millis) bool {
-		return t < 0 ||
-			t > state.MaxReportTime
-	}) {
+	if min(x.Arrived, x.At) < 0 || max(x.Arrived, x.At) > state.MaxReportTime {
 		return refuse.Bad("bad_time", "a receipt's times are milliseconds since 1970")
 	}
 	instructDutyRoom(c, r, receipt, noteWriter(c, x, o))

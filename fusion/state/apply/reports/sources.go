@@ -9,8 +9,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// While a county is dead, its townships report to the city. The county's own report about the same incident would then
-// open a second one there. So a report names the threads from below that it rests on, and the city joins them.
+// While a county is down, its townships report to the city. The county's later report would open a second incident
+// there. So a report names its sources: the threads (series of reports about one incident) from below that it rests
+// on. The city joins them into one incident.
 
 // maxSources limits the threads that a report names.
 const maxSources = 16
@@ -34,7 +35,7 @@ func sourcesOf(c *apply.Change, r state.Report) (sources []state.ReportSource) {
 	return sources
 }
 
-// sourcesBelow believes a site only about the sites below it.
+// sourcesBelow keeps the sources that are below the sender, since a site is believed only about those.
 func sourcesBelow(c *apply.Change, sources []state.ReportSource, sender fusion.Site) []state.ReportSource {
 	return slices.DeleteFunc(sources[:min(len(sources), maxSources)], func(x state.ReportSource) bool {
 		return !slices.Contains(state.SitesAbove(c, x.Site), sender)

@@ -43,7 +43,7 @@ func takeTimelineQuestion(c *apply.Change, q state.TimelineQuestion, o *op.Op, _
 		dropOwedTimeline(c, old)
 	}
 	refusal := state.TimelineAnswer{Timeline: q.Timeline, Request: q.Request, Asker: o.Origin}
-	if checkTimelineSpan(q.From, max(q.To, 1)) != nil {
+	if checkTimelineSpan(q.From, max(q.To, 1)) != nil { // max refuses an open end, which is 0
 		refusal.Failure = "unreadable"
 	} else if len(kv.Keys(c, state.OwedTimelinesKey().Site(o.Origin), maxOwedTimelines)) >= maxOwedTimelines {
 		refusal.Failure = "too_many"
@@ -62,7 +62,8 @@ func takeTimelineQuestion(c *apply.Change, q state.TimelineQuestion, o *op.Op, _
 // answerTimeline stores and sends the answer to an owed timeline, unless that was answered or asked anew meanwhile.
 func answerTimeline(c *apply.Change, a state.TimelineAnswer) error {
 	x, there := kv.Get[state.OwedTimeline](c, state.OwedTimelinesKey().Site(a.Asker).ID(a.Timeline))
-	if err := checkTimelineAnswer(c, a); err != nil || !there || x.Question.Request != a.Request || x.Answer != nil {
+	stillOwed := there && x.Question.Request == a.Request && x.Answer == nil
+	if err := checkTimelineAnswer(c, a); err != nil || !stillOwed {
 		return err
 	}
 	for _, file := range timelineAnswerFiles(a) {
@@ -93,6 +94,7 @@ func checkTimelineAnswer(c *apply.Change, x state.TimelineAnswer) error {
 	return nil
 }
 
+// checkAskedFromAbove refuses a site that isn't above ours, and a second server that runs under such a site's name.
 func checkAskedFromAbove(c *apply.Change, o *op.Op) error {
 	if !state.TreeOf(c).Within(c.Self().Number, o.Origin) || c.FromCopy(o) {
 		return fusion.E(fusion.NotAllowed, "timeline_not_above", "only the sites above may ask for a timeline")

@@ -34,7 +34,7 @@ func gatherTimeline(c *apply.Change, x state.GatherRequest) error {
 	if err != nil {
 		return err
 	}
-	if err := checkTimelineSpan(x.From, max(x.To, 1)); err != nil {
+	if err := checkTimelineSpan(x.From, max(x.To, 1)); err != nil { // max refuses an open end, which is 0
 		return err
 	}
 	if len(x.Sites) > state.MaxGatheredAtOnce {
@@ -86,12 +86,13 @@ func takeClockAnswer(c *apply.Change, p clockProbe, o *op.Op, _ uint64) error {
 	if !open || g.Probes >= clockProbes || !state.IsDate(p.Theirs) || !state.IsDate(p.Sent) {
 		return nil
 	}
-	now := state.ClockBounds{Least: p.Theirs - max(c.At(), p.Sent), Most: p.Theirs - p.Sent}
-	both := state.ClockBounds{Least: max(now.Least, g.Clock.Least), Most: min(now.Most, g.Clock.Most)}
-	if g.Clock = both; g.Probes == 0 || both.Least > both.Most { // a clock was set meanwhile
-		g.Clock = now
+	latest := state.ClockBounds{Least: p.Theirs - max(c.At(), p.Sent), Most: p.Theirs - p.Sent}
+	g.Clock = state.ClockBounds{Least: max(latest.Least, g.Clock.Least), Most: min(latest.Most, g.Clock.Most)}
+	if clockWasSet := g.Clock.Least > g.Clock.Most; g.Probes == 0 || clockWasSet {
+		g.Clock = latest
 	}
-	if g.Probes++; g.Probes < clockProbes {
+	g.Probes++
+	if g.Probes < clockProbes {
 		probeClock(c, g)
 		return nil
 	}
@@ -111,7 +112,8 @@ func takeTimeline(c *apply.Change, x state.TimelineAnswer, o *op.Op, _ uint64) e
 	if !open {
 		return nil
 	}
-	if g.Answered, g.Failure = true, x.Failure; checkTimelineAnswer(c, x) != nil {
+	g.Answered, g.Failure = true, x.Failure
+	if checkTimelineAnswer(c, x) != nil {
 		g.Failure = "unreadable"
 	}
 	if g.Failure == "" {

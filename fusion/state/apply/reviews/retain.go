@@ -26,7 +26,7 @@ func retainTimelines(c *apply.Change, x state.ExpireChange, limit *int) error {
 	return nil
 }
 
-// retainCopies deletes a timeline's expired copies, and reports whether the command had room for all.
+// retainCopies deletes a timeline's expired copies, and reports whether all fitted into the command's limits.
 func retainCopies(c *apply.Change, timeline fusion.ID, x state.ExpireChange, limit *int) (done bool) {
 	oldest, list := state.Millis(math.MaxInt64), kv.List[state.Gathering](c, state.GatheringsKey(timeline))
 	for _, g := range list {
@@ -39,7 +39,8 @@ func retainCopies(c *apply.Change, timeline fusion.ID, x state.ExpireChange, lim
 			c.Save(state.GatheringsKey(timeline).Site(g.Site), g)
 			*limit--
 		}
-		if oldest = min(oldest, g.Copy.Begins()); !g.Answered {
+		oldest = min(oldest, g.Copy.Begins())
+		if !g.Answered {
 			oldest = min(oldest, g.Question.From)
 		}
 	}
@@ -60,7 +61,7 @@ func timelinesAreDue(r kv.Source, x state.ExpireChange) (due bool) {
 	return due
 }
 
-// timelinesWithOldCopies lists those that may have an expired copy.
+// timelinesWithOldCopies lists the timelines that may have an expired copy.
 func timelinesWithOldCopies(r kv.Source, x state.ExpireChange) (ids []fusion.ID) {
 	cutOff := state.CopyCutOff(r, x, true)
 	for _, k := range kv.Keys(r, state.TimelinesKey(), kv.NoLimit) {
@@ -95,7 +96,7 @@ func eraseFromTimelines(c *apply.Change) {
 	for _, k := range kv.Keys(c, askersKey(), kv.NoLimit) {
 		holders.Add(k.LastSite())
 	}
-	// It looks like an answer to no question, which a site that doesn't know of erasures ignores.
+	// The op has the form of an answer to no question, so a release that doesn't know of erasures ignores it.
 	for site := range holders.And(state.TreeOf(c).Members).All() {
 		sendTimelineOp(c, op.TimelineSent, fusion.Routine, state.TimelineAnswer{Asker: site, Failure: state.CopyErased}, site)
 	}
@@ -126,7 +127,8 @@ func gathering(c *apply.Change, timeline fusion.ID, site fusion.Site) (g state.G
 	return g, true
 }
 
-// sweepErasedCopies forgets the erasures once no copy and no answer of ours is left from before them.
+// sweepErasedCopies deletes the copies that an erasure concerns. It forgets the erasures once no copy and no answer of
+// ours is left from before them.
 func sweepErasedCopies(c *apply.Change, now state.Millis, limit *int) {
 	erasures := kv.Keys(c, state.ErasuresKey(), kv.NoLimit)
 	if len(erasures) == 0 {
@@ -137,9 +139,10 @@ func sweepErasedCopies(c *apply.Change, now state.Millis, limit *int) {
 			if *limit <= 0 || !c.Roomy() {
 				return
 			}
-			if before := c.Len(); state.ErasedAt(c, k.LastSite()) != 0 {
-				gathering(c, t.LastID(), k.LastSite())
-				*limit -= min(c.Len()-before, 1)
+			if state.ErasedAt(c, k.LastSite()) != 0 {
+				writesBefore := c.Len()
+				gathering(c, t.LastID(), k.LastSite()) // reading it carries out the erasure
+				*limit -= min(c.Len()-writesBefore, 1)
 			}
 		}
 	}

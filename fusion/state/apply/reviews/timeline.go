@@ -31,7 +31,8 @@ func setTimeline(c *apply.Change, x state.Timeline) error {
 	}
 	kinds := []state.TimelineSubject{state.IncidentTimeline, state.ResponseTimeline, state.ExerciseTimeline,
 		state.PeriodTimeline}
-	if !slices.Contains(kinds, x.Kind) || x.About.IsZero() != (x.Kind == state.PeriodTimeline) {
+	needsAbout, hasAbout := x.Kind != state.PeriodTimeline, !x.About.IsZero()
+	if !slices.Contains(kinds, x.Kind) || hasAbout != needsAbout {
 		return refuse.Bad("bad_timeline", "a timeline is about an incident, a response or an exercise, or is a period")
 	}
 	if len(kv.Keys(c, state.TimelinesKey(), state.MaxTimelines)) >= state.MaxTimelines {
@@ -113,7 +114,8 @@ func correctClock(c *apply.Change, x state.ClockCorrection) error {
 
 func timeline(c *apply.Change, id fusion.ID) (state.Timeline, error) {
 	t, there := kv.Get[state.Timeline](c, state.TimelinesKey().ID(id))
-	if c.Target = t.Title; !there {
+	c.Target = t.Title
+	if !there {
 		return t, refuse.Missing("timeline_unknown", "there is no such timeline")
 	}
 	return t, nil

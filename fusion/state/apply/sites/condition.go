@@ -36,8 +36,8 @@ type conditionsOp struct {
 const (
 	conditionsInOp  = 200
 	conditionOctets = 32 << 10 // an op takes no further condition beyond this
-	maxCalls        = 1 << 20  // far beyond any night; the sum of a province must not overflow
-	maxExtraLinks   = 16       // that are kept of another site, besides its links of the tree
+	maxCalls        = 1 << 20  // open calls for help: far more than any site has, but a province's sum can't overflow
+	maxExtraLinks   = 16       // links that are kept of another site, besides those to its parent and children
 )
 
 // takeConditions stores conditions from below. A site is believed only about its own subtree.
@@ -50,7 +50,7 @@ func takeConditions(c *apply.Change, x conditionsOp, o *op.Op, _ uint64) error {
 		return state.ErrNeedsUpgrade
 	}
 	t := state.TreeOf(c)
-	if c.FromCopy(o) || !t.Within(o.Origin, c.Self().Number) {
+	if c.FromCopy(o) || !t.Within(o.Origin, c.Self().Number) { // from a second server with that name, or not from below
 		return nil
 	}
 	var believed []state.SiteCondition
@@ -104,7 +104,7 @@ func sendConditions(c *apply.Change) {
 		return
 	}
 	if before, _ := kv.Get[state.OwedConditions](c, state.OwedConditionsKey()); before.To != owed.To {
-		c.Ledger().Withdraw(before.To, state.ConditionsRef) // it could arrive after newer ones
+		c.Ledger().Withdraw(before.To, state.ConditionsRef) // the op to the former recipient could arrive after newer ones
 	}
 	var x conditionsOp
 	left := owed.Sites.List()

@@ -81,7 +81,7 @@ func envelopeReserve(cmd command.Command) apply.ReserveUse {
 	return apply.WholeReserve
 }
 
-// envelopesBefore lists old envelopes. Few are kept at any time, since only those stay that can't be opened.
+// envelopesBefore lists old envelopes. It reads all, since the record keeps only the few that can't be opened.
 func envelopesBefore(r kv.Source, until state.Millis, limit int) (old []kv.Key) {
 	for _, k := range kv.Keys(r, state.EnvelopesKey(), kv.NoLimit) {
 		if e, _ := kv.Get[state.KeptEnvelope](r, k); e.Came < until && len(old) < limit {

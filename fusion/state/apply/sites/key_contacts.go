@@ -42,7 +42,7 @@ func tellKeyContacts(c *apply.Change, x state.KeyContacts, to fusion.Site) {
 	}
 }
 
-// keyContactsAgain makes the list due again.
+// keyContactsAgain forgets that the list was sent to a site that has lost it, so that it is sent again.
 func keyContactsAgain(c *apply.Change, dest fusion.Site, _ string) {
 	if sent, _ := kv.Get[state.SentContacts](c, state.SentContactsKey()); sent.To == dest {
 		c.Save(state.SentContactsKey(), state.SentContacts{})

@@ -53,7 +53,7 @@ func KeyContactsSubject() apply.Subject {
 	}
 }
 
-// ThinMoveSubject declares a dispatcher's changes to the line of a thin link.
+// ThinMoveSubject declares a dispatcher's changes to the order in which ops wait for a thin link.
 func ThinMoveSubject() apply.Subject {
 	return apply.Subject{Commands: apply.Commands{
 		command.ThinMove: apply.OnCommand[state.ThinMove]{

@@ -25,12 +25,10 @@ func indexBurst(c *apply.Change, b state.Burst) error {
 		return err
 	}
 	old, there := kv.Get[state.Burst](c, table.Burst.OfID(b.ID))
-	// This is another node's copy. If the talker's own command was applied (table.Done), the burst was deleted
-	// since.
-	if !there && b.ID != c.Cmd.ID {
-		if kv.Has(c, table.Done.OfID(b.ID)) {
-			return refuse.Conflict("burst_gone", "burst %s was indexed once, and retention has taken it", b.ID)
-		}
+	// If the talker's own command was applied (table.Done) but the burst is missing, it was deleted since.
+	fromOtherNode := b.ID != c.Cmd.ID
+	if !there && fromOtherNode && kv.Has(c, table.Done.OfID(b.ID)) {
+		return refuse.Conflict("burst_gone", "burst %s was indexed once, and retention has taken it", b.ID)
 	}
 	c.MadeObject = b.ID == c.Cmd.ID
 	b.Late, b.Arrived = false, 0 // these describe recordings that come from another site
@@ -93,8 +91,8 @@ func dropBurst(c *apply.Change, b state.Burst) {
 	if awaited {
 		stopAwaitingBurst(c, announced)
 	}
-	carried := c.CarriageKeys(b.ID)
-	c.Delete(append(append(burstKeys(b), table.Burst.OfID(b.ID)), carried...)...)
+	carriages := c.CarriageKeys(b.ID) // how far the burst has come to each other site
+	c.Delete(append(append(burstKeys(b), table.Burst.OfID(b.ID)), carriages...)...)
 	c.LeaveTombstone(b.ID)
 	c.EmitDeleted("burst", b.ID.String())
 }

@@ -14,7 +14,7 @@ import (
 
 // This file gets a burst to the sites that didn't hear it live. The talker's site announces each burst to all that
 // share its groups. A site whose own recording is incomplete fetches the talker's; the burst is then "late" there.
-// Each site reports how it has got the burst, and the talker's site keeps that as its carriage.
+// Each site reports how it has got the burst, and the talker's site stores that in a state.Carriage for each site.
 
 // maxRecording limits the octets of a recording that is fetched: two days of uncompressed speech.
 const maxRecording = 8 << 30
@@ -69,7 +69,7 @@ func takeBurst(c *apply.Change, x apply.BurstOp, o *op.Op, _ uint64) error {
 	}
 	stored, there := kv.Get[state.Burst](c, table.Burst.OfID(announced.ID))
 	gone := kv.Has(c, table.Done.OfID(announced.ID))
-	fetched := stored.Late && !stored.OnItsWay() && !stored.Thin
+	fetched := stored.Late && !stored.OnItsWay() && !stored.Thin // Thin: we have only a sketch, see burst_sketch.go
 	switch {
 	case !there && gone: // retention has deleted it
 		return nil
@@ -179,7 +179,7 @@ func stopAwaitingBurst(c *apply.Change, announced state.Burst) {
 
 // reportHeard tells the site of a burst how we have got it.
 func reportHeard(c *apply.Change, b state.Burst, s state.CarriageState) {
-	if c.AddsUpHeard(b, s) {
+	if c.AddsUpHeard(b, s) { // in a group of many sites, the answers are merged on their way
 		c.AddHeard(state.HeardOp{Burst: b.ID, State: s}, b.Talker.Site(), tree.SetOf(c.Self().Number))
 		return
 	}
@@ -199,7 +199,7 @@ func takeHeard(c *apply.Change, x state.HeardOp, o *op.Op, _ uint64) error {
 	return nil
 }
 
-// noteHeardAt updates a burst's carriage to one site.
+// noteHeardAt stores how one site has got our burst.
 func noteHeardAt(c *apply.Change, x state.HeardOp, site fusion.Site) {
 	k := table.Carriage.OfID(x.Burst).Site(site)
 	old, there := apply.CarriageOf(c, x.Burst, site)

@@ -29,7 +29,8 @@ func sendSketch(c *apply.Change, x state.Sketch) error {
 	}
 	k := table.Carriage.OfID(b.ID).Site(x.Site)
 	carriage, there := apply.CarriageOf(c, b.ID, x.Site)
-	awaitsAudio := carriage.State == state.Waiting || carriage.State == state.Arrived // Arrived: only the announcement has
+	// The carriage says how far the burst has come to that site. Arrived means that only its announcement is there.
+	awaitsAudio := carriage.State == state.Waiting || carriage.State == state.Arrived
 	if !there || carriage.Sketched || !awaitsAudio {
 		return nil
 	}

@@ -62,8 +62,8 @@ func callsBefore(r kv.Source, until state.Millis, limit int) []kv.Key {
 
 func callRecordMissedKey(r state.CallRecord) kv.Key { return table.MissedCall.At(int64(r.Start), r.ID) }
 
-// indexMissed keeps a call in the index until it is returned or deleted. Without the index the queue would read
-// the thousands of calls that a warning makes.
+// indexMissed keeps a missed call in an index until it is returned or deleted. Without the index, the dispatchers'
+// queue would read the thousands of calls that a warning makes.
 func indexMissed(c *apply.Change, r state.CallRecord, waits bool) {
 	if waits {
 		c.Set(callRecordMissedKey(r), kv.Present)
