@@ -16,9 +16,9 @@ type Command struct {
 	From    string    `cbor:"7,keyasint,omitempty"` // where the request came from, for the audit
 	Flags   Flags     `cbor:"8,keyasint,omitempty"`
 	Payload []byte    `cbor:"9,keyasint"` // CBOR of the payload, see Type
-	// Verdicts are on the texts in the payload, since cluster version 11.
+	// Verdicts say whether the payload's texts need a human, since cluster version 11.
 	Verdicts []Verdict `cbor:"10,keyasint,omitempty"`
-	// Jumps are the recent ones of the proposer's wall clock, since cluster version 12.
+	// Jumps are the recent steps of the proposer's wall clock, since cluster version 12.
 	Jumps clock.Jumps `cbor:"11,keyasint,omitempty"`
 }
 
@@ -40,7 +40,7 @@ type Flags uint8
 const (
 	// Skippable marks a command that a node may skip if it doesn't know the type.
 	Skippable Flags = 1
-	// HandedIn marks a command that a node has carried out apart from its site, and proposes late.
+	// HandedIn marks a command that a node without a quorum has carried out alone, and proposes late.
 	HandedIn Flags = 2
 )
 
@@ -97,7 +97,7 @@ const (
 	NodeAnnounce Type = 61 // state.NodeAddresses: where clients reach a node
 
 	PeerSet        Type = 70 // state.Peer: enrol or change another site
-	PeerCut        Type = 71 // state.PeerKey: cut another site out, at once
+	PeerCut        Type = 71 // state.PeerKey: accept nothing more from another site, and keep nothing for it
 	GroupShare     Type = 72 // state.GroupSharing: the sites that share one of our groups
 	RelayTake      Type = 73 // state.RelayTaking: verified letters from other sites
 	RelayForwarded Type = 74 // state.RelayForwarding: forwarded letters that the next site has
@@ -116,7 +116,7 @@ const (
 	SiteFound        Type = 161 // state.PeerKey: it was heard again, or the report is withdrawn
 	LayerAdd         Type = 162 // state.Layer: a map drawing
 	LayerDrop        Type = 163 // state.IDKey
-	RollCallSet      Type = 170 // state.RollCall: progress of a roll-call or order
+	RollCallSet      Type = 170 // state.RollCall: progress of a roll-call, or of an order to evacuate
 	BurstSketch      Type = 185 // state.Sketch: low-rate copy of a burst for another site
 	ConferenceOpen   Type = 190 // state.ConferenceOpening
 	ConferenceAct    Type = 191 // state.ConferenceActing: an action in a conference
@@ -278,9 +278,9 @@ const (
 
 	EnvelopePass Type = 895 // state.EnvelopePassing
 
-	AlertCarry  Type = 845 // state.Carrying
+	AlertCarry  Type = 845 // state.Carrying: raise an alert for something that no dispatcher came for
 	CarriedTidy Type = 846 // state.CarriedTidying
-	CopyWake    Type = 847 // state.IDKey: an alert of which this site has a quiet copy
+	CopyWake    Type = 847 // state.IDKey: an alert of a site below, of which this site keeps a hidden ("quiet") copy
 
 	MatterTake Type = 920 // matter.Deed
 	MatterPass Type = 921 // matter.Deed

@@ -17,7 +17,7 @@ import (
 type Overlay struct {
 	base   Reader
 	writes map[string][]byte // a nil value is a deletion
-	tables [256]bool         // those with writes
+	tables [256]bool         // the tables that have writes
 	// scanned has the written keys of each such table that was scanned, so that a scan needn't look at all writes.
 	scanned map[byte][]string
 	decoded DecodeCache
@@ -41,7 +41,7 @@ func NewOverlay(base Reader) *Overlay {
 	return &Overlay{base: base, decoded: decodeCacheOf(base)}
 }
 
-// DecodeCache returns that of the store, or nil.
+// DecodeCache returns the store's cache, or nil.
 func (o *Overlay) DecodeCache() DecodeCache { return o.decoded }
 
 // Get implements Reader.
@@ -123,12 +123,12 @@ func (o *Overlay) Merge(into *Overlay) {
 func (o *Overlay) Flush(tx Tx) error {
 	err := o.failed
 	for k, v := range o.writes {
-		switch {
-		case err != nil:
+		if err != nil {
 			return err
-		case v == nil:
+		}
+		if v == nil {
 			err = tx.Delete([]byte(k))
-		default:
+		} else {
 			err = tx.Set([]byte(k), v)
 		}
 	}

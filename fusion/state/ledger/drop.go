@@ -8,7 +8,7 @@ import (
 )
 
 // This file gives up ops that haven't been acknowledged: their lifetime has ended, a later op replaces them, too
-// much waits for their destination, or that site was cut out.
+// much waits for their destination, or that site was "cut out": we have ended all exchange with it (command.PeerCut).
 
 // giveUp stops sending an op. Its number becomes a void: the destination is told not to expect it. If the op
 // carries a message and no later op replaces it, Host.Carry notes why the message won't arrive.
@@ -71,8 +71,8 @@ func (l *Ledger) releaseOp(id fusion.ID) {
 	l.Save(tOp.OfID(id), o)
 }
 
-// evict makes room among the ops that wait for a site: first it removes expired ones, then those of the
-// lowest precedence, the largest first. Flash and above are never evicted.
+// evict keeps the ops that wait for a site within their quota of octets. It first gives up expired ones, then those of
+// the lowest precedence, the largest first. Flash and above are never evicted.
 func (l *Ledger) evict(dest fusion.Site) {
 	quota := l.Host.Store(dest)
 	if l.waitingSize(dest) <= quota {

@@ -17,9 +17,9 @@ func Missed(r kv.Source, a *op.Ack) op.Ranges {
 	return a.Lacks(s.Acked)
 }
 
-// RecallMissed sends again what a destination has missed, unless the acknowledgement may just be delayed. It can't
-// be if it lists an op that we wrote after the first missed one was acknowledged. RecallMissed returns the time of
-// that earlier acknowledgement, or 0 if it sends nothing. Call Take afterwards.
+// RecallMissed sends again what a destination has missed, unless the acknowledgement may just be delayed. A delay is
+// ruled out if it lists an op that we wrote after the first missed op was acknowledged. RecallMissed returns the time
+// of that earlier acknowledgement, or 0 if it sends nothing. Call Take afterwards.
 func (l *Ledger) RecallMissed(a *op.Ack) (since int64) {
 	missed := Missed(l, a)
 	if len(missed) == 0 {

@@ -36,7 +36,8 @@ type Host interface {
 	Met(s fusion.Site, incarnation uint64)
 	// Carry notes how far a message has come on its way to a site.
 	Carry(message fusion.ID, to fusion.Site, how Fate)
-	// Reached notes that a neighbour has a circular. It must send that neighbour nothing.
+	// Reached notes that a neighbour has a circular, an op that travels through the tree from site to site. The host
+	// must send that neighbour nothing during this call.
 	Reached(circular fusion.ID, neighbour fusion.Site)
 	// Again sends the current state of a subject to a site that has lost it.
 	Again(to fusion.Site, about string)

@@ -51,7 +51,7 @@ func (l *Ledger) PassOn(from, dest fusion.Site, data []byte, hops uint8, content
 func (l *Ledger) Forwarded(keys []TransitKey) {
 	for _, k := range keys {
 		t, exists := kv.Get[transit](l, k.key())
-		replacedMeanwhile := op.Kind(k.Kind) != op.OpLetter && t.HLC != k.Seq // both hold the progress
+		replacedMeanwhile := op.Kind(k.Kind) != op.OpLetter && t.HLC != k.Seq // both hold the progress: see TransitOf
 		if exists && !replacedMeanwhile {
 			l.dropTransit(k.key())
 		}

@@ -188,8 +188,8 @@ func Waits(r kv.Source, to fusion.Site, about string) bool {
 	return kv.Has(r, tOutSubject.OfSite(to).Text(about))
 }
 
-// Due reports whether retention would find anything to do: ops whose lifetime has ended by now, notes of ops
-// that the given sites acknowledged before until, or anything that waits for the sites that were cut out.
+// Due reports whether retention would find anything to do: ops whose lifetime has ended by now, notes of ops that the
+// given sites acknowledged before until, or anything that waits for a site in cut, with which all exchange has ended.
 func Due(r kv.Source, now, until int64, jumps clock.Jumps, sites, cut []fusion.Site) bool {
 	anyExpired := len(kv.Until(r, tOutExpiry, now, 1, stillRuns(now, jumps))) > 0
 	hasOldNotes := func(s fusion.Site) bool { return len(oldSent(r, s, until, 1)) > 0 }

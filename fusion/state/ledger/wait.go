@@ -27,7 +27,8 @@ func (l *Ledger) apply(o *op.Op, seq uint64, note string) (refused, stored bool)
 // noNote is the note of an op that hasn't waited yet: see Outcome.Note.
 const noNote = ""
 
-// Deliver applies the op of a circular, which may have come before. It reports whether the op is in the record now.
+// Deliver applies the op of a circular, which travels through the tree outside the streams and so may come twice. It
+// reports whether the op is in the record now.
 func (l *Ledger) Deliver(o *op.Op) bool {
 	_, stored := l.apply(o, o.SequenceAt(l.Self), noNote)
 	return stored

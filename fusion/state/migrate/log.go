@@ -30,8 +30,8 @@ func replayAt(c *apply.Change, version uint32) apply.EarlierRules {
 	return oldLog{version, lastExact}
 }
 
-// indexNewestRollCalls indexes old roll-calls, so that today's rules find them. It uses only a quarter of the command's
-// limit of writes, or the command would be refused as too large. The next command continues.
+// indexNewestRollCalls indexes old roll-calls, which include orders to evacuate, so that today's rules find them. It
+// uses only a quarter of the write limit, or the command would be refused as too large. The next command continues.
 func indexNewestRollCalls(c *apply.Change) {
 	isIndexed := func(k kv.Key) bool { return kv.Has(c, state.RollPlaceKey(k.LastID())) }
 	if oldest := kv.Keys(c, table.RollCall.Key(), 1); len(oldest) == 0 || isIndexed(oldest[0]) {
@@ -65,7 +65,7 @@ func lastExactKey() kv.Key { return revisionsKey().U64(0) }    // no command mea
 // Renumber returns today's revision for the one that an old command has seen. If the numbers have shifted, the first
 // command with that revision is taken to mean the current one. A later one with the same revision has lost a race.
 func (r oldLog) Renumber(c *apply.Change, seen, current uint64) uint64 {
-	if max(seen, current) <= r.lastExact && seen != current {
+	if max(seen, current) <= r.lastExact && seen != current { // neither number has shifted, so the conflict is real
 		return seen
 	}
 	meant, known := kv.Get[uint64](c, revisionsKey().U64(seen))

@@ -30,7 +30,7 @@ func backfill(c *apply.Change, old, reached uint32) {
 	}
 }
 
-// splitListless gives each order without a list its own record. They used to share one.
+// splitListless gives each apply.ListlessOrder its own record. Before cluster version 11 they share one.
 func splitListless(c *apply.Change) {
 	shared := table.Tree.Named("O")
 	orders, there := kv.Get[[]apply.ListlessOrder](c, shared)
@@ -70,7 +70,7 @@ func unarrivedInChains(r kv.Source) (out []state.Report) {
 	return out
 }
 
-// beginLineages notes which earlier incarnations have worked with us, so that they may return.
+// beginLineages notes which earlier incarnations of each other site have written to us, so that they may return.
 func beginLineages(c *apply.Change) {
 	for _, p := range kv.List[state.Peer](c, table.Peer.Key()) {
 		l := state.LineageOf(c, p.Site)
@@ -95,7 +95,8 @@ func trimmedBefore(s kv.Source) state.Millis {
 	return 0
 }
 
-// fillOrderIndexes indexes the old roll-calls and messages, as far as the command has room, and notes where to go on.
+// fillOrderIndexes indexes the old messages and roll-calls; an order to evacuate is stored as a RollCall. It stops near
+// the command's write limit, and notes where to go on.
 func fillOrderIndexes(c *apply.Change) {
 	limit := new(apply.MaxExpire)
 	p, begun := kv.Get[state.IndexProgress](c, state.IndexProgressKey())
@@ -108,7 +109,8 @@ func fillOrderIndexes(c *apply.Change) {
 	}
 	p.NextList = stepThrough(c, table.RollCall, p.NextList, limit, func(k kv.Key) {
 		r, _ := kv.Get[state.RollCall](c, k)
-		if c.IndexRollCall(r); !r.GivenHere() && r.Stands(c.At()) {
+		c.IndexRollCall(r)
+		if !r.GivenHere() && r.Stands(c.At()) { // another site's order, whose call-off may have come before it
 			c.TakeEarlyCallOff(r)
 		}
 	})

@@ -68,9 +68,9 @@ func (r *Site) key(old []byte, pattern string) (kv.Key, error) {
 		switch {
 		case part == "DIGITS":
 			return out.Text(r.digits(string(rest))), nil
-		case len(rest) < width, !variable && !strings.HasPrefix(string(rest), part):
+		case len(rest) < width, !variable && !strings.HasPrefix(string(rest), part): // too short, or another tag
 			return nil, nil
-		case !variable:
+		case !variable: // a literal tag
 			out, width = out.Text(part), len(part)
 		case part == "SITE":
 			out = out.Site(r.site(fusion.Site(binary.BigEndian.Uint32(rest))))

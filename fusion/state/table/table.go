@@ -50,9 +50,9 @@ const (
 	Version         kv.Table = 'X' // VersionChange, a single record
 	Peer            kv.Table = 'w' // site → Peer
 	Share           kv.Table = 'Z' // group, site that shares it → nothing
-	Copy            kv.Table = 'j' // number from another site → CopyOf
-	Told            kv.Table = 'q' // our number, site → told
-	Carriage        kv.Table = '9' // message, site → Carriage
+	Copy            kv.Table = 'j' // number of a unit or group that another site has defined here → CopyOf
+	Told            kv.Table = 'q' // our unit, site → sentUnit: what that site was last sent of it
+	Carriage        kv.Table = '9' // message or burst, site → Carriage: how far it has come to that site
 	Await           kv.Table = '<' // hash → Content that isn't here yet
 	AwaitOf         kv.Table = '>' // hash, ID of the object that names it → nothing
 	Fix             kv.Table = '%' // unit → Fix
@@ -64,7 +64,7 @@ const (
 	Edit           kv.Table = '+'
 	Lost           kv.Table = '!' // site → Lost
 	Layer          kv.Table = '"' // ID → Layer
-	RollCall       kv.Table = ',' // start, ID → RollCall
+	RollCall       kv.Table = ',' // start, ID → RollCall; an order to evacuate is stored as one too
 	Conference     kv.Table = '{' // ID → Conference
 	ConferenceTime kv.Table = '|' // start, ID → nothing
 	ConferenceOf   kv.Table = '}' // group → ID of its conference
@@ -177,7 +177,8 @@ const UnreadText kv.Table = 0xC8
 // UnreadOf: writer, seq of a message in UnreadText that has a verdict → ID.
 const UnreadOf kv.Table = 0xF4
 
-// Listed: "u", unit of this site, when a notice that lists it came, ID → nothing; "s" → when this index began.
+// Listed finds the notices of which a unit is a recipient: "u", unit of this site, when the notice came, its ID →
+// nothing; "s" → when this index began.
 const Listed kv.Table = 0xF5
 
 // LeftOut: group → the numbers of those who couldn't become members.
@@ -207,7 +208,7 @@ const FormerMember kv.Table = 0xCB
 // Missed: message, site → Missed.
 const Missed kv.Table = 0xCD
 
-// The indexes of orders, and of the messages that MustBeHeeded.
+// The indexes of orders to evacuate, and of the messages that must not get lost among later ones (MustBeHeeded).
 const (
 	RollIndex     kv.Table = 0xF6 // see the keys in order.go and apply/order_index.go, and UntoldKey
 	StandingOrder kv.Table = 0xF7 // group or unit, start, ID → nothing
@@ -215,7 +216,7 @@ const (
 	OrderDue      kv.Table = 0xF9 // when an order needs upkeep, ID → nothing
 )
 
-// Unlisted: ended order → the members for whom its list had no room.
+// Unlisted: ended order → the members who didn't fit into its list of those who must confirm it.
 const Unlisted kv.Table = 0xE0
 
 // The tables of other sites' incarnations and releases.
@@ -251,9 +252,9 @@ const (
 
 // The tables of the duty room's queue.
 const (
-	Carried    kv.Table = 0xFA // see alert_carrier.go
+	Carried    kv.Table = 0xFA // for the alerts that are raised when no dispatcher comes: see alert_carrier.go
 	MissedCall kv.Table = 0xFB // start, ID → nothing; the calls that nobody has returned
-	AlertCopy  kv.Table = 0xFC // "s", ID → sentCopy; "k", site, ID → KeptCopy
+	AlertCopy  kv.Table = 0xFC // quiet copies of untaken alerts: "s", ID → sentCopy; "k", site, ID → KeptCopy
 )
 
 // DivisionName: code → DivisionName.
