@@ -188,3 +188,16 @@ func TestWordsThatTheirOwnSiteSeesToAlarmNobodyAbove(t *testing.T) {
 	c.run(5 * time.Second)
 	c.wantEmpty(c.above)
 }
+
+func TestAnEarlierStatusThatComesLateDoesNotEndANeedForSupport(t *testing.T) {
+	c := newCounty(t)
+	d, team := c.below, c.below.addPerson(1)
+	chosenOffline := state.MillisOf(c.Now)
+	c.run(5 * time.Second)
+	d.Do(command.PersonStatusSet, state.PersonStatus{Unit: team, Activity: state.NeedsSupport})
+	d.Do(command.PersonStatusSet, state.PersonStatus{Unit: team, Activity: state.OnStandby, At: chosenOffline})
+	c.wantMatter(d, queue.Support, "")
+	c.run(time.Second)
+	d.Do(command.PersonStatusSet, state.PersonStatus{Unit: team, Activity: state.OnScene})
+	c.wantEmpty(d)
+}

@@ -32,7 +32,11 @@ func setPersonStatus(c *apply.Change, x state.PersonStatus) error {
 		x.Exercise = c.Self().Exercise
 	}
 	old, _ := kv.Get[state.PersonStatus](c, table.PersonStatus.Of(x.Unit))
-	savePersonStatus(c, x)
+	// A phone that was offline may bring an earlier status, which must not take a request for support back.
+	isEarlier := x.At < old.At && !c.FromWrongClock(old.At) && x.Activity != state.NeedsSupport
+	if !isEarlier || old.Activity != state.NeedsSupport || !state.IsUpgraded(c) {
+		savePersonStatus(c, x)
+	}
 	unchanged := old.Activity == x.Activity && old.Exercise == x.Exercise && old.HandledBy == ""
 	if unchanged && x.At-old.At < statusRepeatAfter {
 		return nil
