@@ -102,5 +102,6 @@ func dropSiteFromConference(c *apply.Change, group fusion.Number, from fusion.Si
 			saveAttendee(c, a)
 		}
 	}
-	updateChair(c, x, setAway(&x, from, false)) // the site no longer counts as cut off
+	changed := setAway(&x, from, false) // the site no longer counts as cut off
+	updateChair(c, x, changed)
 }
