@@ -35,8 +35,7 @@ type Change struct {
 }
 
 // NewBook begins the work of a command. view shows the store.
-func NewBook(store *kv.Overlay, view *state.View, now state.Millis) *Book {
-	site, _ := kv.Get[state.Site](store, table.Site.Key())
+func NewBook(store *kv.Overlay, view *state.View, site state.Site, now state.Millis) *Book {
 	return &Book{store: store, view: view, site: site, now: now}
 }
 

@@ -157,7 +157,8 @@ func Current(v *state.View, now state.Millis, unrecorded []state.Alert) (*state.
 	if !behind && len(unrecorded) == 0 {
 		return v, store.Failed()
 	}
-	b := NewBook(store, v.Of(store), now)
+	site, _ := kv.Get[state.Site](store, table.Site.Key())
+	b := NewBook(store, v.Of(store), site, now)
 	b.inMemory, b.behind, b.beforeUpgrade = true, behind, !state.IsUpgraded(store)
 	for _, a := range unrecorded {
 		store.Save(table.Alert.OfID(a.ID), a)
