@@ -36,8 +36,10 @@ type API struct {
 }
 
 // NewAPI returns a client that accepts only this certificate from the server.
-func NewAPI(address string, trust *x509.Certificate) *API {
-	c := Pinned(trust)
+func NewAPI(address string, trust *x509.Certificate) *API { return NewAPIWith(address, Pinned(trust)) }
+
+// NewAPIWith returns a client with its own rule for the server's certificate.
+func NewAPIWith(address string, c *tls.Config) *API {
 	return &API{base: "https://" + address, tls: c, http: &http.Client{
 		Timeout:   30 * time.Second,
 		Transport: &http.Transport{TLSClientConfig: c, MaxIdleConnsPerHost: 64, ForceAttemptHTTP2: false},

@@ -51,12 +51,14 @@ func Start(ctx context.Context, cfg Config) (*County, error) {
 		{Text{"录入人员和地图", "entering people and maps"}, c.populate},
 		{Text{"等待各站同步", "waiting for the sites to agree"}, c.bringToLife},
 	} {
-		cfg.Progress(step.what)
-		if err := step.do(c.life); err != nil {
+		if err := withProgress(c.life, cfg.Progress, step.what, func() error { return step.do(c.life) }); err != nil {
 			err = errors.Join(err, context.Cause(c.life))
 			c.Close()
 			return nil, fmt.Errorf("%s: %w", step.what.EN, err)
 		}
+	}
+	for _, s := range c.sites {
+		s.started.Store(true)
 	}
 	return c, nil
 }

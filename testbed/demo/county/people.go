@@ -141,5 +141,5 @@ func addDesk(ctx context.Context, s *site) error {
 	); err != nil {
 		return err
 	}
-	return errorOf(s.usualNode().api.FirstLogin(ctx, &s.visitor))
+	return errorOf(firstLogin(ctx, s.usualNode(), &s.visitor))
 }

@@ -43,8 +43,11 @@ func enrolPhones(ctx context.Context, s *site, people []*person) error {
 		owner := people[slices.Index(request.People, code.Unit)]
 		p := &phone{owner: owner, client: s.client()}
 		owner.phone = p
-		p.enrolment, err = p.client.EnrolPhone(ctx, sdk.NewID(), wire.PhoneRequest{Code: code.Code, Name: "演示手机"})
-		return err
+		id := sdk.NewID()
+		return insist(ctx, func() error {
+			p.enrolment, err = p.client.EnrolPhone(ctx, id, wire.PhoneRequest{Code: code.Code, Name: "演示手机"})
+			return err
+		})
 	})
 }
 

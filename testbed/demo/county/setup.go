@@ -2,37 +2,22 @@ package county
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"net/http"
 	"slices"
-	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/guantong-net/guantong/clients/sdk"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion/basemap"
-	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/nodes/pki"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/testbed/demo/terrain"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
-
-// patience bounds each wait of the start, and is enough for a busy machine.
-const patience = 2 * time.Minute
-
-// until repeats a check until it passes.
-func until(ctx context.Context, check func() error) (err error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
-	for range jobs.NowAndEvery(ctx, 100*time.Millisecond) {
-		if err = check(); err == nil {
-			return nil
-		}
-	}
-	return errors.Join(err, ctx.Err())
-}
 
 // untilListed waits until a list of a site's API is as wanted.
 func untilListed[T any](ctx context.Context, s *site, path string, wanted func([]T) bool) error {
@@ -65,7 +50,7 @@ func found(ctx context.Context, s *site) error {
 	if err != nil {
 		return err
 	}
-	session, err := first.api.FirstLogin(ctx, &admin)
+	session, err := firstLogin(ctx, first, &admin)
 	if err != nil {
 		return err
 	}
@@ -80,7 +65,7 @@ func found(ctx context.Context, s *site) error {
 		return err
 	}
 	for _, n := range s.nodes[1:] {
-		token, err := first.operate(ctx, "token")
+		token, err := s.operateAt(ctx, first, "token")
 		if err != nil {
 			return err
 		}
@@ -106,16 +91,37 @@ func firstStart(ctx context.Context, s *site, n *node, args ...string) error {
 		return err
 	}
 	return n.await(ctx, func() error {
-		certificate, err := peer.Certificate(ctx, n.settings.Console)
-		if err != nil {
-			return err
+		if s.ca == nil {
+			printed, err := n.operate(ctx, "ca")
+			if err != nil {
+				return err
+			}
+			if s.ca, err = pki.ParseCertificate([]byte(printed)); err != nil {
+				return err
+			}
 		}
-		n.api = peer.NewAPI(n.settings.Console, certificate)
-		if _, err = n.api.Raw(ctx, http.MethodGet, "/readyz", nil, nil); err == nil {
-			s.certificates = append(s.certificates, certificate)
-		}
-		return err
+		n.api = peer.NewAPIWith(n.settings.Console, s.trust())
+		return errorOf(n.api.Raw(ctx, http.MethodGet, "/readyz", nil, nil))
 	})
+}
+
+// firstLogin replaces an account's first password. If the answer to that is lost, the new password may hold already.
+func firstLogin(ctx context.Context, n *node, account *peer.Account) (session *peer.API, err error) {
+	var reply wire.LoginReply
+	logIn := func() error {
+		session, reply, err = n.api.Login(ctx, account.User, account.Password)
+		return err
+	}
+	if err := insist(ctx, logIn); err != nil || reply.Me == nil || !reply.Me.User.MustChange {
+		return session, err
+	}
+	change, id := map[string]string{"old": account.Password, "new": rand.Text()}, sdk.NewID()
+	refused := insist(ctx, func() error { return session.CallAs(ctx, id, http.MethodPost, "/me/password", change, nil) })
+	account.Password = change["new"]
+	if err := insist(ctx, logIn); err != nil {
+		return nil, errors.Join(refused, err)
+	}
+	return session, nil
 }
 
 // enrol has the county and another site exchange their cards, and shares their groups. The county dials, since an

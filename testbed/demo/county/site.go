@@ -28,9 +28,10 @@ type node struct {
 type site struct {
 	sitePlan
 	nodes          []*node
-	certificates   []*x509.Certificate
+	ca             *x509.Certificate
 	admin, visitor peer.Account
 
+	started   atomic.Bool // from then on a visitor's click gets the first answer, also a refusal
 	loggingIn sync.Mutex
 	session   atomic.Value // the administrator's token
 }
@@ -80,7 +81,22 @@ func (s *site) operate(ctx context.Context, command string, args ...any) (string
 	if err != nil {
 		return "", err
 	}
-	return n.operate(ctx, command, args...)
+	return s.operateAt(ctx, n, command, args...)
+}
+
+func (s *site) operateAt(ctx context.Context, n *node, command string, args ...any) (printed string, err error) {
+	err = s.ask(ctx, func() error {
+		printed, err = n.operate(ctx, command, args...)
+		return err
+	})
+	return printed, err
+}
+
+func (s *site) ask(ctx context.Context, request func() error) error {
+	if s.started.Load() {
+		return request()
+	}
+	return insist(ctx, request)
 }
 
 // call sends the administrator's request to any node.
@@ -93,15 +109,18 @@ func (s *site) call(ctx context.Context, method, path string, body, answer any) 
 }
 
 func (s *site) callAt(ctx context.Context, n *node, method, path string, body, answer any) error {
-	id, token := sdk.NewID(), s.token()
-	err := n.api.With(token).CallAs(ctx, id, method, path, body, answer)
-	if refusal, ok := errors.AsType[*peer.Refusal](err); !ok || refusal.Status != http.StatusUnauthorized {
-		return err
-	}
-	if err := s.renewSession(ctx, n, token); err != nil {
-		return err
-	}
-	return n.api.With(s.token()).CallAs(ctx, id, method, path, body, answer)
+	id := sdk.NewID()
+	return s.ask(ctx, func() error {
+		token := s.token()
+		err := n.api.With(token).CallAs(ctx, id, method, path, body, answer)
+		if refusal, ok := errors.AsType[*peer.Refusal](err); !ok || refusal.Status != http.StatusUnauthorized {
+			return err
+		}
+		if err := s.renewSession(ctx, n, token); err != nil {
+			return err
+		}
+		return n.api.With(s.token()).CallAs(ctx, id, method, path, body, answer)
+	})
 }
 
 func (s *site) put(ctx context.Context, body any, path ...any) error {
@@ -123,7 +142,12 @@ func (s *site) renewSession(ctx context.Context, n *node, ended string) error {
 	return err
 }
 
-func (s *site) trust() *tls.Config { return peer.PinnedAny(s.certificates) }
+// trust accepts any certificate of the site's CA, since a node makes a new one when the computer's addresses change.
+func (s *site) trust() *tls.Config {
+	roots := x509.NewCertPool()
+	roots.AddCert(s.ca)
+	return &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: roots, ServerName: loopback}
+}
 
 // client returns a client that isn't logged in. Nodes announce their proxies, which it goes round.
 func (s *site) client() *sdk.Client {
