@@ -12,12 +12,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// Somebody who hasn't confirmed an order is texted and called with its words, until they confirm or the order asks no
-// more. The leader starts a call list for that, unless a dispatcher has. Each site calls its own people.
+// Somebody who hasn't confirmed an order is texted and called with its words, until they confirm, the order is called
+// off, or its list is closed. The leader starts a call list for that, unless a dispatcher has. Each site calls its own
+// people.
 
 const (
 	checkOrdersEvery = 5 * time.Second
-	// The list begins this long after the order: soon for somebody without a page, who has got no words so far.
+	// The call list begins this long after the order: sooner for somebody with no page open to show its text.
 	withoutPageWait, withPageWait = 10 * time.Second, time.Minute
 	// An older order gets no first list: after an upgrade or a restore it may only lack its call-off.
 	newestOrderAge = time.Hour
@@ -25,7 +26,7 @@ const (
 	lateRoundPause = 10 * time.Minute // between rounds of calls, once those of the rule are used up
 )
 
-// ErrOrderOver refuses to remind people of an order that asks no more.
+// ErrOrderOver refuses a call list for an order that is called off, or whose list is closed.
 var ErrOrderOver = fusion.E(fusion.Conflict, "roll_call_over", "the order is called off, or its list is closed")
 
 // OrderCallList writes the call list for this site's people who haven't confirmed an order.
@@ -69,6 +70,8 @@ func (s *Sender) followOrders(ctx context.Context) {
 	}
 }
 
+// callForOrders stops the call lists of orders that need no more confirmations, and starts those that are due. An order
+// has one running call list at a time, and at most state.MaxCallListRounds in all.
 func (s *Sender) callForOrders(ctx context.Context) error {
 	var begin []state.Notice
 	var stop []fusion.ID
@@ -140,7 +143,8 @@ func (s *Sender) needsCallList(v *state.View, order state.RollCall, last state.N
 	}), nil
 }
 
-// automaticCallList gives people a moment to answer the text, since a call takes a line.
+// automaticCallList writes an order's call list, whose calls wait a moment for a reply to the text: a call takes a
+// line.
 func (s *Sender) automaticCallList(w Writer, order fusion.ID) (state.Notice, error) {
 	n, err1 := w.OrderCallList(order)
 	cfg, err2 := s.cfg.forNotice(w.View, fusion.ID{})

@@ -13,9 +13,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// An update or a cancellation must reach every outlet and group that got an earlier message of the warning.
-// Messages may arrive out of order: a late one can link a notice to older messages that an outlet still
-// holds. The notice is then published again, to withdraw those too.
+// This file sends notices to targets: outlets (other systems, such as emergency broadcast) and talk groups. An update
+// or a cancellation must reach every target that got an earlier message of the warning. If a late message shows that an
+// outlet holds still more to withdraw, the notice is published again.
 
 const (
 	publishTimeout    = time.Minute
@@ -55,10 +55,11 @@ type history struct {
 	alsoReplaced []warning.ID
 	// lastArrival is when the last of the earlier messages arrived at this site.
 	lastArrival state.Millis
-	// ending is the update that has only ended the warning, if there is one. It was never open to be published.
+	// ending is an update that changed only the warning's end. It was never published, so the expiry publishes it.
 	ending *state.StoredWarning
 }
 
+// historyAt walks back through the messages that a notice replaces, and collects what a target got of them.
 func (s *Sender) historyAt(v *state.View, t target, n state.Notice) (h history, err error) {
 	err = v.EachEarlier(n, func(old state.Notice) (bool, error) {
 		outlets, err1 := v.NoticeOutlets(old.ID)

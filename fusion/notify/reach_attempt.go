@@ -12,10 +12,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
+// This file makes a reach test: one test call or test text that shows whether a warning would reach a person.
+// reach_queue.go decides when.
+
 // testText says: "Test. The duty room is testing text messages. This is no warning; don't reply."
 const testText = "（测试）应急值班室正在测试短信是否畅通。这不是预警，无需回复。"
 
-// testReplyTime is how long a reply may be about a test text, although a warning's text has followed that.
+// testReplyTime is how long after a test text a reply may still answer it, even if a warning's text came since.
 const testReplyTime = 10 * time.Minute
 
 // makeTest notes that a test begins, and makes it. testCtx ends with the test, and ctx with the node.
@@ -28,7 +31,7 @@ func (s *Sender) makeTest(ctx, testCtx context.Context, t state.ReachTest) (r re
 		}
 		return err
 	})
-	if awaited {
+	if awaited { // a reply to the test could be mistaken for the confirmation of a notice
 		return result{outcome: state.AttemptDropped, reason: "unconfirmed"}, ""
 	}
 	if err != nil || s.write(testCtx, command.ReachReport, t) != nil {
@@ -71,7 +74,7 @@ func (s *Sender) testByCall(ctx context.Context, c state.Contact) (r result, via
 		outcome, err := s.deps.Means.TestCall(callCtx,
 			Call{ID: s.deps.NewID(), Unit: c.Unit, Digits: digits, Ring: s.cfg.Ring})
 		cancel()
-		if r.outcome != state.AttemptAnswered || outcome == Confirmed {
+		if r.outcome != state.AttemptAnswered || outcome == Confirmed { // only a key press beats an earlier answer
 			if r, via = resultOf(state.AttemptEnd(outcome), err), "mobile"; digits == ownExtension {
 				via = "extension"
 			}
@@ -104,8 +107,9 @@ func (s *Sender) testByText(ctx, testCtx context.Context, t state.ReachTest, c s
 	return r, via
 }
 
-// OtherTextAt returns the time for RepliedAfter: the given one, or that of a later test text to the number. Just
-// after a test only a digit or an answer such as 已到岗, which a test doesn't ask for, confirms a newer warning.
+// OtherTextAt returns the otherText for RepliedAfter: at, or the time of a later test text to the number. Within
+// testReplyTime a test counts as the very latest text, so a reply to it confirms no warning. The exceptions are "1" and
+// answers such as 已到岗 (at my post), which a test doesn't ask for.
 func (s *Sender) OtherTextAt(number, text string, at time.Time) time.Time {
 	said := reply.Read(text)
 	aboutWarning := said.One || hasAnswer(said)

@@ -11,8 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// Tests of people wait in the record. The site makes one test call and one test text at a time, and gives all
-// tests up as soon as a notice has anything to send.
+// Reach tests (test calls and test texts to people) wait in the record. The site makes one test call and one test text
+// at a time, and gives all tests up as soon as a notice has anything to send.
 
 const (
 	reachTestWait = 4 * time.Hour // a test that has waited longer would ring at an hour that nobody chose
@@ -57,6 +57,7 @@ func (s *Sender) superviseTests(ctx context.Context) {
 	}
 }
 
+// hangUp stops a test, once. For a call it waits briefly until the line is free, since a warning may need it.
 func (t *runningTest) hangUp(m state.Medium) {
 	if t.stop == nil {
 		return

@@ -138,7 +138,8 @@ func (s *Sender) meansTo(v *state.View, c state.Contact, down Outages) (means []
 	return nil, string(state.NoAddress)
 }
 
-// judgeTests looks at each way's last test that came to a result.
+// judgeTests sets Proved if the last finished test of any way got a key press or a delivery report, and sets Obstacle
+// if that of every way failed. A text that was only sent, or a call that was only answered, counts as neither.
 func (x *PersonReach) judgeTests() {
 	failed := 0
 	for _, m := range x.Means {

@@ -17,6 +17,7 @@ func released(n state.Notice, r state.Recipient) bool {
 	if (resident{Contact: state.Contact{Duty: r.Duty}}).inAudienceOf(n) {
 		return true // so the area has left them out
 	}
+	// The audience leaves them out, so the area must show it: it has only division codes, and theirs isn't touched.
 	drawn := func(z warning.Zone) bool { return len(z.Polygons)+len(z.Circles)+len(z.Lines) > 0 }
 	hasShapes := slices.ContainsFunc(n.Warning.Parts, func(p warning.Part) bool {
 		return slices.ContainsFunc(p.Area, drawn)

@@ -56,7 +56,8 @@ func (s *Sender) RepliedAfter(ctx context.Context, number, text string, otherTex
 	return len(found) > 0 && err == nil, cmp.Or(err, answerErr)
 }
 
-// sharedNote warns that somebody else with the same number may have written a reply.
+// sharedNote returns a caveat if the reply also confirmed for somebody else: "Shares a mobile with X, so may not have
+// replied in person:".
 func sharedNote(v *state.View, unit fusion.Number, confirmed []state.Finding) string {
 	own, _ := v.Unit(unit)
 	for _, f := range confirmed {

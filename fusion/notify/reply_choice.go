@@ -10,7 +10,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// recentSpan is how long after it came an ended notice may be what a text is about.
+// A reply by SMS doesn't say which text it answers. This file chooses the notices that it confirms, among those whose
+// texts were sent to the person.
+
+// recentSpan is how long after a notice's arrival a reply may be about it, even though the notice has ended.
 const recentSpan = 7 * 24 * time.Hour
 
 func recentNoticesOf(v *state.View, unit fusion.Number, now time.Time) ([]fusion.ID, error) {
@@ -23,7 +26,7 @@ type textReply struct {
 	otherText state.Millis // when the number last got a text that is no notice's
 }
 
-// hasActed reports whether it says "at my post", or how many were moved.
+// hasActed reports whether the reply says "at my post", or how many people were moved.
 func (r textReply) hasActed() bool { return !r.Away() && (r.AtPost != nil || len(r.Figures) > 0) }
 
 // sentText is a notice whose text has gone to a person.
@@ -108,8 +111,8 @@ func textMaybeSent(r state.Recipient) bool {
 	return last.UnderWay() || last.Outcome == state.AttemptInterrupted
 }
 
-// about chooses among a person's texts, which come latest first. A second bare reply doesn't confirm an earlier text,
-// because the mobile network may have repeated the first one.
+// about returns the texts that a reply confirms, out of a person's texts, which come latest first. A second bare reply
+// doesn't confirm an earlier text, because the mobile network may have repeated the first reply.
 func (r textReply) about(texts []sentText) []sentText {
 	latest := texts[0]
 	received := slices.DeleteFunc(slices.Clone(texts), func(t sentText) bool {
@@ -118,8 +121,10 @@ func (r textReply) about(texts []sentText) []sentText {
 	})
 	meant := r.named(received)
 	switch {
+	// "At my post", a head count or 都收到了 (got them all) answers every warning and call list.
 	case len(meant) == 0 && (r.hasActed() || (r.All && r.Warnings == nil)):
 		meant = append(slices.DeleteFunc(received, func(t sentText) bool { return !t.notice.Kind.TakesAnswers() }), latest)
+	// A reply that names no warning is about the latest text. "1" also answers the latest text that asked for it.
 	case r.Warnings == nil || r.One:
 		meant = append(meant, latest)
 		asking := slices.IndexFunc(received, func(t sentText) bool { return t.to.MustConfirm })
@@ -143,7 +148,8 @@ func (r textReply) named(texts []sentText) (meant []sentText) {
 	return meant
 }
 
-// confirmedWith also holds for a later rise of the same hazard: a township's red says all that the county's orange does.
+// confirmedWith reports whether confirming other also confirms t. They are the same notice, or other is a later, more
+// severe warning of the same hazard: a township's red says all that the county's orange does.
 func (t sentText) confirmedWith(other sentText) bool {
 	n, m := t.notice, other.notice
 	p, q := n.Part(t.to.Part), m.Part(other.to.Part)

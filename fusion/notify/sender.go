@@ -171,7 +171,7 @@ func (s *Sender) logNewFailure(ctx context.Context, last *string, what string, e
 	*last = reason
 }
 
-// round does all that is due.
+// round is one pass of the Sender's loop: it reads the open notices, and starts the texts and calls that are due.
 func (s *Sender) round(ctx context.Context) error {
 	if err := s.refresh(); err != nil {
 		return err

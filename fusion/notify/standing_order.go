@@ -9,6 +9,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+// An order to evacuate stands until it is called off. An all-clear (the end of a warning) must not send its people
+// home, so this file adds to such a text the order and the warnings that still apply to the reader.
+
 // OrderStands goes with an all-clear for somebody under an order: "The order to evacuate stands. Don't return."
 const OrderStands = "撤离令仍然有效，请勿返回。"
 
@@ -24,7 +27,7 @@ func CallOffText(order state.RollCall) string {
 	return given.Format("1月2日15:04") + "的撤离令已解除（原令：" + string(words) + "）。" + OthersStand
 }
 
-// orderOutlasts reports whether a part of a notice is an all-clear or a call-off for somebody who must stay away.
+// orderOutlasts reports whether a notice ends a warning or an order, while an order still stands for the addressee.
 func orderOutlasts(v *state.View, n state.Notice, part int, to fusion.Number) bool {
 	isOver := n.Kind == state.WarningCancelled || n.Kind == state.WarningExpired || !n.CallsOff.IsZero()
 	if !isOver && !n.Part(part).AllClear {
@@ -51,8 +54,8 @@ func IsPartnersOrder(v *state.View, m state.Message) bool {
 	return m.IsPartnersOrder() || isPartnersOrderWithoutField(v, m)
 }
 
-// isPartnersOrderWithoutField is frozen. It reads the mark of a message that can't have the field: another
-// site has passed the message on.
+// isPartnersOrderWithoutField recognises a partner's order by OrderMark in its text. A message that another site has
+// passed on lacks the field that says so. This rule is frozen: don't extend it.
 func isPartnersOrderWithoutField(v *state.View, m state.Message) bool {
 	site, _ := v.Site()
 	from, _ := v.Unit(m.From)
@@ -60,7 +63,7 @@ func isPartnersOrderWithoutField(v *state.View, m state.Message) bool {
 	return lacksField && from.IsPartners() && m.Precedence == fusion.Flash && strings.Contains(m.Text, OrderMark)
 }
 
-// prepare reads what a text or a call to a person needs.
+// prepare loads into p what a text or a call needs: the contact, and the orders and warnings that still apply.
 func (l *openNotice) prepare(v *state.View, p *person) error {
 	p.latestOrder, _ = v.LatestOrderText(l.order, p.Unit) // the call list goes out even if later orders can't be read
 	p.stillWarned = stillWarned(v, l.Notice, p.Unit)
@@ -70,13 +73,14 @@ func (l *openNotice) prepare(v *state.View, p *person) error {
 	return p.loadContact(v)
 }
 
-// corrected returns a notice as the person is to be told it.
+// corrected returns a notice as the person is to be told it: with what still applies, and with any later order.
 func (p *person) corrected(n state.Notice) state.Notice {
 	n.Text = p.stillWarned + state.WithLatestOrder(n.Text, p.latestOrder)
 	return ForReader(n, p.Recipient)
 }
 
-// shortText returns a person's text. If it has no room for both orders, it has the latest alone.
+// shortText words a person's text within a number of characters. If room is short, it drops the warnings that still
+// apply before a standing order. If an order and a later one don't both fit, it gives only the later.
 func (p *person) shortText(n state.Notice, characters int) shortWording {
 	for _, outlasting := range []string{p.stillWarned, p.orderWords()} { // the order alone if there is little room
 		if room := characters - utf8.RuneCountInString(outlasting) - 1; outlasting != "" && room >= minForExtras {
@@ -84,8 +88,9 @@ func (p *person) shortText(n state.Notice, characters int) shortWording {
 		}
 	}
 	text := wordShortly(p.corrected(n), p.Recipient, characters)
+	// If the name of the lifted warning was cut off, leave out the warnings that still apply.
 	if lifted, _ := headedText(n, p.Part); p.stillWarned != p.orderWords() && !strings.Contains(text.words, lifted.name) {
-		brief := *p // 解除：山洪红色预警仍有效 would seem to lift the warning that stands
+		brief := *p // "Lifted: the red flood warning still applies" would mislead
 		brief.stillWarned = p.orderWords()
 		return brief.shortText(n, characters)
 	}
@@ -96,7 +101,8 @@ func (p *person) shortText(n state.Notice, characters int) shortWording {
 	return wordShortly(n, p.Recipient, characters)
 }
 
-// withOutlasting adds what outlasts an ending. An order that stands comes first, since a short display cuts the end off.
+// withOutlasting joins the text of an all-clear (ending) and the words about what still applies (outlasting). An order
+// that stands comes first, since a short display cuts the end off.
 func withOutlasting(ending, outlasting string) string {
 	ending, isExercise := strings.CutPrefix(ending, state.ExerciseHeading)
 	warnings, underOrder := strings.CutPrefix(outlasting, OrderStands)

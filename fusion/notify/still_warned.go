@@ -9,8 +9,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// stillWarned names a person's two latest red warnings, or else orange ones, that outlast an ending. Otherwise "the
-// rain warning is lifted" would be their last word during a flood.
+// stillWarned returns a sentence to go with a warning's end, such as 山洪红色预警仍有效 (the red flood warning still
+// applies). It names the person's two latest red warnings in force, or else orange ones. Without it, "the rain warning
+// is lifted" could be the last thing they hear during a flood.
 func stillWarned(v *state.View, ending state.Notice, unit fusion.Number) string {
 	if ending.Kind != state.WarningCancelled && ending.Kind != state.WarningExpired {
 		return ""

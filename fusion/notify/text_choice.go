@@ -14,9 +14,9 @@ const untriedWait = time.Minute
 
 // gatewayChoice chooses the gateways for one notice's texts in one round. Its maps are by the gateway's name.
 type gatewayChoice struct {
-	room   map[string]int // shared by the round's notices
-	works  map[string]bool
-	probes map[string]bool
+	room   map[string]int  // how many more texts it takes; shared by the round's notices
+	works  map[string]bool // it takes this notice's texts: see gateway.works
+	probes map[string]bool // it may get one text even if it doesn't work, to see whether it has recovered
 }
 
 func (s *Sender) newGatewayChoice(notice fusion.ID, room map[string]int) gatewayChoice {
@@ -35,6 +35,7 @@ func (s *Sender) newGatewayChoice(notice fusion.ID, room map[string]int) gateway
 // best returns the first gateway with room among those that have failed a person least, or "" if the text must
 // wait. early says that the pause after a failure isn't over, which only an untried gateway may ignore.
 func (c gatewayChoice) best(p *person, early bool) (best string) {
+	// A fresh gateway works, and hasn't been tried for this person. After a failure the text waits for one.
 	fresh := func(name string) bool { return c.works[name] && p.textsBy(name) == 0 }
 	justFailed := p.text.currentOutcome() == state.AttemptFailed && time.Since(p.text.ended) < untriedWait
 	onlyFresh := early || (justFailed && slices.ContainsFunc(p.gateways, fresh))
@@ -42,7 +43,7 @@ func (c gatewayChoice) best(p *person, early bool) (best string) {
 	for _, name := range p.gateways {
 		switch {
 		case c.room[name] == 0, onlyFresh && !fresh(name):
-		case anyWorks && !c.works[name] && !c.probes[name]:
+		case anyWorks && !c.works[name] && !c.probes[name]: // a failing gateway gets only probes while another works
 		case best == "" || p.textsBy(name) < p.textsBy(best):
 			best = name
 		}
@@ -68,7 +69,7 @@ func (p *person) textsBy(gateway string) (n int) {
 	return n
 }
 
-// gotCutTextBy reports whether a gateway has sent the person all of the present text that it has room for.
+// gotCutTextBy reports whether a gateway has sent the person's present text cut short. It would only cut it again.
 func (p *person) gotCutTextBy(gateway string) bool {
 	return slices.ContainsFunc(p.Attempts, func(a state.Attempt) bool {
 		return a.Via == gateway && a.Reason == ErrCut.Reason && a.StandIn == p.StandIn.Open && !a.OldNumbers

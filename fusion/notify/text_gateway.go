@@ -28,7 +28,7 @@ type gateway struct {
 	backoff     time.Duration // grows while the gateway is busy or cut off
 	pausedUntil time.Time
 	progressAt  time.Time // when it last took or refused a text, or ceased to be idle
-	prompt      bool
+	prompt      bool      // it took its last text within promptWithin
 	// refusals are counted by notice, since an operator may refuse one wording or template and take others.
 	refusals map[fusion.ID]refusals
 }
@@ -60,6 +60,7 @@ func (g *gateway) begin(notice fusion.ID) {
 	g.refusals[notice] = refusals{g.refusals[notice].inARow, time.Now()}
 }
 
+// end notes how a text ended. A postponed text pauses the whole gateway; a refused one counts only for its notice.
 func (g *gateway) end(notice fusion.ID, outcome state.AttemptEnd, took time.Duration) {
 	g.sending--
 	g.prompt = outcome == state.AttemptSent && took < promptWithin

@@ -11,6 +11,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
+// Some SMS operators send only approved templates with blanks to fill in. This file gives each text a Purpose, which
+// selects the template, and named parts for the blanks.
+
 // Purpose says what a text is for. A gateway chooses its template by it.
 type Purpose string
 
@@ -59,7 +62,7 @@ func purposeOf(n state.Notice, r state.Recipient) Purpose {
 		return ForCallList
 	case !n.Kind.Warns(), n.Part(r.Part).AllClear:
 		return ForLifting
-	case !r.Warned(): // a template's fixed words would warn somebody whom the update releases
+	case !r.Warned(): // a warning's template would alarm somebody who only got an earlier message
 		return ForOther
 	case n.Kind == state.WarningIssued:
 		return ForWarning
@@ -84,7 +87,7 @@ func (t *Text) describe(n state.Notice, p person) {
 	switch {
 	case n.Kind == state.CallList:
 		t.Parts["title"], t.Parts["message"] = n.Title, oneLine(cmp.Or(told.Text, n.Title))
-	case !n.Kind.Warns() && n.Text != "": // the note comes early, since it may except a place
+	case !n.Kind.Warns() && n.Text != "": // the lifting's note comes early, since it may except a place
 		t.Parts["title"], t.Parts["message"] = n.Title, oneLine(withOutlasting(n.Text, p.stillWarned))
 	case !n.Kind.Warns():
 		t.Parts["title"], t.Parts["message"] = n.Title, cmp.Or(p.stillWarned, "无")
@@ -99,6 +102,7 @@ func (t *Text) describe(n state.Notice, p person) {
 	t.Essentials = append(slices.DeleteFunc(p.essentials(n), leftOut), h.change, p.orderWords())
 }
 
+// hasOwnSMS reports whether the issuer wrote a separate wording for text messages.
 func hasOwnSMS(t warning.Text) bool { return t.For(warning.SMS) != t.For() }
 
 // essentials returns the words that say what a notice is about, and what the person is to do.

@@ -32,14 +32,14 @@ func (s *Sender) textDue(p *person) (time.Time, bool) {
 	needsNoText := (p.Reached() && !p.StandIn.Open) || p.Settled()
 	neverTexted := last.ID.IsZero()
 	switch {
-	case (newlyAskedToStandIn || needsTextAtNewNumber) && !last.UnderWay():
+	case (newlyAskedToStandIn || needsTextAtNewNumber) && !last.UnderWay(): // to stand in is to act as a deputy
 		return p.listedAt, true
 	case needsNoText || tries >= maxTextTries:
 	case tries >= quickTextTries && (last.Detail == undelivered || last.Reason == undeliverable):
 		// Give up: the gateway works, and charges for each try.
 	case p.waitsForTerminal(): // its link may be down, so a mobile gets the text too
 		return last.ended.Add(s.cfg.PageWait), true
-	case neverTexted && p.Sent.Means == state.ByPage:
+	case neverTexted && p.Sent.Means == state.ByPage: // their page may confirm first, which saves the text
 		return p.listedAt.Add(s.cfg.PageWait), true
 	case neverTexted:
 		return p.listedAt, true

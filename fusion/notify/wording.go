@@ -32,6 +32,7 @@ type shortWording struct{ words, ask string }
 
 func (w shortWording) String() string { return w.words + w.ask }
 
+// wordShortly is ShortText with the request for a reply kept apart, since a field terminal signs instead.
 func wordShortly(n state.Notice, r state.Recipient, characters int) shortWording {
 	var mark, ask string
 	if n.Exercise != "" {
@@ -47,6 +48,7 @@ func wordShortly(n state.Notice, r state.Recipient, characters int) shortWording
 	h, t := headedText(ForReader(n, r), r.Part)
 	room := characters - utf8.RuneCountInString(mark)
 	text := h.fit(t, room-utf8.RuneCountInString(ask))
+	// Drop the request for a reply if the writer's own words fit only without it.
 	if own := oneLine(h.strip(t.For(warning.SMS))); ask != "" && n.Kind.Warns() && !strings.Contains(text, own) {
 		if whole := h.fit(t, room); strings.Contains(whole, own) {
 			text, ask = whole, ""
@@ -55,7 +57,7 @@ func wordShortly(n state.Notice, r state.Recipient, characters int) shortWording
 	return shortWording{mark + stripControls(text), ask}
 }
 
-// StandInText asks a deputy to act for some people.
+// StandInText asks a deputy to act for some people: "We can't reach NAMES; please act in their place."
 func StandInText(names string) string { return "联系不上" + names + "，请您代为处置" }
 
 // SpokenText returns what a call or an announcement says for a part of a notice.

@@ -13,8 +13,8 @@ import (
 // quorum is faster.
 const recordTimeout = 2 * time.Second
 
-// announceUnrecordedAlerts announces other sites' alerts that can't get into the record, as happens without a
-// quorum.
+// announceUnrecordedAlerts sounds other sites' alerts at this node if they have arrived but can't get into the record,
+// as happens without a quorum.
 func (r *Relay) announceUnrecordedAlerts(ctx context.Context) {
 	if r.cfg.Sound == nil {
 		return
@@ -38,7 +38,8 @@ func (r *Relay) announceUnrecordedAlerts(ctx context.Context) {
 	}
 }
 
-// announcePleas passes on the calls for help among letters that the disk has refused.
+// announcePleas passes on the pleas (typed calls for help) in letters (other sites' signed ops) that the disk has
+// refused, so that a full disk doesn't hide them.
 func (r *Relay) announcePleas(refused state.RelayTaking) {
 	if r.cfg.RefusedPlea == nil {
 		return

@@ -8,6 +8,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+// A radio net can miss a sound, which is an order's signal or one of its reminders. Its entry on the order's list is
+// then marked Absent, so that a press of the key there confirms nothing until the net has heard a reminder.
+
 // reportDelay is how long after a sound's end a gateway may report that a radio was transmitting meanwhile.
 const reportDelay = 2 * time.Second
 
@@ -37,7 +40,8 @@ func (g *Giver) noteDeafNets(o *order, groups []fusion.Number) {
 	}
 }
 
-// noteMissed counts a radio net as absent if it heard nothing at a time when it got its only sound.
+// noteMissed handles a radio net that heard nothing at the given time. If its only sound so far was playing then, the
+// net is marked Absent, and missed is true.
 func (o *order) noteMissed(net string, at time.Time) (missed bool) {
 	// answersFrom is reactionTime after a sound began. The window opens a little before the sound, and closes
 	// when the gateway has had time to report.

@@ -41,7 +41,7 @@ type Deps struct {
 	Radios func(groups []fusion.Number) []state.RollEntry
 	// Partners returns the entries of the partners that read an order to some groups. It may be nil.
 	Partners func(groups []fusion.Number, exercise string, now time.Time) []state.RollEntry
-	// Merged gives the present number of those on a list whose entry was merged into another. It may be nil.
+	// Merged maps the old number of each merged person on a list to their present number. It may be nil.
 	Merged func([]state.RollEntry) map[fusion.Number]fusion.Number
 	// UnitOf returns the unit of a user. It may be nil.
 	UnitOf func(user string) fusion.Number
@@ -182,7 +182,8 @@ func (g *Giver) adopt(shouldAdopt func(node string) bool) {
 	}
 }
 
-// follow keeps an order's list until it ends, and posts its message. g.mu is held.
+// follow starts the goroutines of an order: they play its reminders, store its list until it ends, and post its
+// message. If the Giver stops first, the order goes into the backlog. g.mu is held.
 func (g *Giver) follow(o *order) {
 	g.orders[o.roll.ID] = o
 	for _, id := range o.messages {

@@ -7,7 +7,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// Partners are no members, and most have no seat. Without entries of their own, a list would turn green without them.
+// Partners (协同单位, other organisations) aren't members of the groups, and most have no seat in the conversation.
+// They get their own entries on an order's list, or the list would look fully confirmed without them.
 
 func (g *Giver) partners(groups []fusion.Number, exercise string) []state.RollEntry {
 	if g.deps.Partners == nil {
@@ -26,7 +27,7 @@ func withPartners(list, partners []state.RollEntry) []state.RollEntry {
 	return list
 }
 
-// withoutOtherPartners leaves out the partners that have a seat, but take no part in an exercise.
+// withoutOtherPartners removes from an exercise's list the partners that have a seat, but aren't in the exercise.
 func withoutOtherPartners(list, partners []state.RollEntry) []state.RollEntry {
 	return slices.DeleteFunc(list, func(e state.RollEntry) bool {
 		return e.IsPartners() && !slices.ContainsFunc(partners, e.Same)

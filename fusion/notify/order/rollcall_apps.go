@@ -32,8 +32,8 @@ func (x *round) hasApp(unit fusion.Number) bool {
 	return x.caller.deps.HasApp != nil && x.caller.deps.HasApp(unit)
 }
 
-// followApps notes the written answers of people with an app. await is called after the last call, and returns
-// when each of them has answered or has had appAnswerTime.
+// followApps watches for the written answers of people with a Mumble app, which can't be rung. The caller runs await
+// after the last call; it returns when each of these people has answered or has used up appAnswerTime.
 func (x *round) followApps(ctx context.Context) (await func()) {
 	asked := make(map[fusion.Number]time.Time)
 	calls, endCalls := context.WithCancel(ctx)
@@ -52,7 +52,8 @@ func (x *round) followApps(ctx context.Context) (await func()) {
 	}
 }
 
-// noteWritten reports whether somebody still has time to answer. asked has when each app was first seen.
+// noteWritten marks the app users who have written an answer, and reports whether another one still has time to. It
+// keeps in asked when each unit's app was first seen.
 func (x *round) noteWritten(asked map[fusion.Number]time.Time) (waits bool) {
 	r, now := x.snapshot(), x.caller.deps.Now()
 	for i, e := range r.Called {

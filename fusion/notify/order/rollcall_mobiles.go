@@ -25,6 +25,8 @@ func (c *RollCaller) StartWithMobiles(ctx context.Context, id fusion.ID, by swit
 // Waiting returns how many calls wait for an outside line.
 func (c *RollCaller) Waiting() int { return int(c.waiting.Load()) }
 
+// callMobiles calls the mobiles of those who haven't answered. A call that never rang, for example for lack of a line,
+// is repeated at once. A person stays Absent only if none of their telephones has rung.
 func (x *round) callMobiles(ctx context.Context) {
 	before := x.snapshot().Called
 	for i, e := range before {
@@ -45,8 +47,8 @@ func (x *round) callMobiles(ctx context.Context) {
 	}
 }
 
-// callMobile reports whether the person had the chance to answer. A mailbox picks up too, so only asking for the
-// floor counts as an answer.
+// callMobile calls one mobile, updates entry i, and reports whether the person had the chance to answer. A mailbox
+// picks up too, so only asking for the floor counts as an answer.
 func (x *round) callMobile(ctx context.Context, i int, unit fusion.Number, mobile string) (rung bool) {
 	call := switchboard.CallRequest{ID: x.caller.deps.NewID(), Digits: mobile, Owner: unit, Group: x.snapshot().Group,
 		RollCall: true}

@@ -36,8 +36,8 @@ func (s Store) Joined(group fusion.Number) []fusion.Number {
 	return []fusion.Number{group}
 }
 
-// Write posts an order as a flash message that must be signed for. It names those on the list who are in none
-// of the groups.
+// Write posts an order as a flash message that must be signed for, to its groups and to the people on its list who are
+// in none of them. Addresses beyond state.MaxRecipients go into copies of the message.
 func (s Store) Write(
 	ctx context.Context, id fusion.ID, by switchboard.User, groups []fusion.Number, r state.RollCall,
 ) error {
@@ -70,6 +70,7 @@ func (s Store) outsiders(r state.RollCall, groups []fusion.Number) (units []fusi
 		}
 	}
 	for _, e := range r.Called {
+		// Skip those who hear the order in a group, radio nets, mere address-book entries, and members.
 		if !e.Absent || e.Net != "" || e.Unit.InBook() || member[e.Unit] {
 			continue
 		}

@@ -9,7 +9,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// A dispatcher can have everybody who is missing called by a call list. A confirmation of either counts for both.
+// A call list (叫应) texts and telephones the people who haven't confirmed an order. Confirming either counts for both:
+// tickOffTelephoned copies confirmations to the order, and spareCalls copies them to the call list.
 
 func (g *Giver) tickOffTelephoned(o *order) {
 	if g.deps.Telephoned == nil {
@@ -21,7 +22,8 @@ func (g *Giver) tickOffTelephoned(o *order) {
 	}
 }
 
-// spareCallsOfEnded serves the call lists that outlast their orders, for which people still sign. g.mu is held.
+// spareCallsOfEnded runs spareCalls for our ended orders whose call lists still run, since people may still sign for
+// the order's message. g.mu is held.
 func (g *Giver) spareCallsOfEnded(past []state.RollCall, isOurs func(node string) bool) {
 	if g.deps.SpareCalls == nil || g.sparing.Swap(true) {
 		return

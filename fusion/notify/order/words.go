@@ -18,7 +18,7 @@ import (
 // freshCallOff is how old a call-off may be when a node learns of it, and still be read out.
 const freshCallOff = time.Minute
 
-// speeches has what is being read out at this node.
+// speeches tracks the orders and call-offs that this node reads out.
 type speeches struct {
 	mu        sync.Mutex
 	stop      map[fusion.Number]context.CancelFunc // by group
@@ -40,7 +40,7 @@ func (s *speeches) replace(groups []fusion.Number, stop context.CancelFunc) {
 	}
 }
 
-// isNewCallOff reports whether an order's call-off is seen for the first time.
+// isNewCallOff remembers an order's call-off, and reports whether it was new. It forgets old call-offs.
 func (s *speeches) isNewCallOff(r state.RollCall) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -100,7 +100,8 @@ func (g *Giver) speakOrder(ctx context.Context, group fusion.Number, o *order) {
 	}
 }
 
-// isOvertaken reports whether an order is called off, or a group has got a later one, which may say the opposite.
+// isOvertaken reports whether an order is called off, or a group has got a later one, which may say the opposite. An
+// exercise's order never overtakes a real one.
 func (g *Giver) isOvertaken(r state.RollCall, exercise string, groups []fusion.Number) bool {
 	return slices.ContainsFunc(g.latestLists(g.deps.Now()), func(x state.RollCall) bool {
 		if x.ID == r.ID {
@@ -125,8 +126,7 @@ func (o *order) noteWords(seats []talk.SeatState) {
 	}
 }
 
-// Changed takes a list as the record has stored it, and reads an order's call-off out. It doesn't block. The end of an
-// exercise, which has no user, is told by the exercise itself.
+// Changed takes a list as the record has stored it, and reads a new call-off out. It doesn't block.
 func (g *Giver) Changed(r state.RollCall) {
 	age := g.deps.Now().Sub(time.UnixMilli(int64(r.CalledOff)))
 	if r.CalledOff == 0 || g.deps.CallOffWords == nil || age > freshCallOff || !g.speeches.isNewCallOff(r) {
@@ -139,6 +139,8 @@ func (g *Giver) Changed(r state.RollCall) {
 	}
 }
 
+// speakCallOff speaks only at the node that keeps the list, or that takes over from it. A call-off without a user comes
+// from the end of an exercise, which has its own announcement.
 func (g *Giver) speakCallOff(ctx context.Context, r state.RollCall) {
 	if r.CalledOffBy == "" || (r.Node != g.cfg.Node && !g.deps.Orphan(r.Node)) {
 		return
@@ -157,7 +159,8 @@ func (s Store) Shared(group fusion.Number) bool {
 	return len(sites) > 0
 }
 
-// liveCallOff is how soon a call-off comes from a site whose speech we hear too.
+// liveCallOff is the delay, in ms, below which a call-off came over a working fast link. Our groups then hear the
+// giver's site read it out, so we don't repeat it.
 const liveCallOff = state.Millis(10_000)
 
 // CallOffWords implements Deps.CallOffWords. Without the record nothing is said, since another order may stand.

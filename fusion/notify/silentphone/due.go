@@ -35,7 +35,7 @@ type Thing struct {
 	Exercise string // the exercise that it belongs to
 }
 
-// due asks the inboxes of the people whose page is silent. The most urgent and oldest thing comes first.
+// due lists what is urgent in the inboxes of people whose page isn't connected, the most urgent and oldest first.
 func (w *Waker) due(v *state.View, now time.Time) (list []target, err error) {
 	isSilent := func(n fusion.Number) bool { return w.enrolled[n] && !w.deps.Listening(n) }
 	// A page that has received a flash message has sounded for it, so delivery is enough, as for an app.
@@ -60,7 +60,7 @@ func (w *Waker) due(v *state.View, now time.Time) (list []target, err error) {
 	return list, err
 }
 
-// thingOf translates an item. isCalled is false for an order whose calling has ended.
+// thingOf turns an inbox item into a Thing. isCalled is false for an order whose calling has ended.
 func thingOf(v *state.View, it inbox.Item) (x Thing, isCalled bool, _ error) {
 	x = Thing{ID: it.ID, Kind: Message, At: it.At, Text: it.Teaser(), From: it.From, Exercise: it.Exercise}
 	if a := it.Alert; a != nil {

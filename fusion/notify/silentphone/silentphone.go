@@ -49,9 +49,9 @@ type Waker struct {
 	cfg         Config
 	deps        Deps
 	inboxes     inbox.Reader
-	rung        map[fusion.ID]*ownCall // calls of this node that may still be in progress
-	crowd       state.Cached[map[fusion.Number]bool]
-	enrolled    map[fusion.Number]bool // the units that have a phone
+	rung        map[fusion.ID]*ownCall               // calls of this node that may still be in progress
+	crowd       state.Cached[map[fusion.Number]bool] // caches enrolled at a site with crowdSize phones or more
+	enrolled    map[fusion.Number]bool               // the units that have a phone
 	speech      lastSpeech
 	waiting     atomic.Int64 // people for whom there was no line in the last round
 	pushed      map[fusion.ID]state.Millis
@@ -176,8 +176,8 @@ func Urgent(e state.Event) bool {
 	return false
 }
 
-// crowdSize is the number of phones from which they aren't read in each round. An enrolment that has run out then
-// counts until retention ends it, within a minute.
+// crowdSize is the number of enrolled phones from which their list is cached, instead of read in each round. An expired
+// enrolment then still counts until retention deletes it, within a minute.
 const crowdSize = 500
 
 func (w *Waker) phoneUnits(v *state.View, now time.Time) (map[fusion.Number]bool, error) {

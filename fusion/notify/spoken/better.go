@@ -7,6 +7,9 @@ import (
 	"time"
 )
 
+// The better voice is an optional synthesiser (VoiceDeps.Better) that is tried first. If it fails or is too slow, the
+// default speech program reads the text.
+
 // Synthesiser returns a sound file in which a text is read.
 type Synthesiser func(ctx context.Context, text string) ([]byte, error)
 

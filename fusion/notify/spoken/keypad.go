@@ -9,9 +9,9 @@ import (
 
 // The keys for answers.
 const (
-	atPostKey = '3'
-	awayKey   = '4'
-	movedKey  = '5'
+	atPostKey = '3' // "I am at my post"
+	awayKey   = '4' // "I am not at my post"
+	movedKey  = '5' // the number of people moved to safety follows
 	helpKey   = '9'
 	enterKey  = '#'
 	cancelKey = '*'
@@ -22,7 +22,7 @@ const (
 	maxAnswers = 10 // in one call, besides a call for help
 )
 
-// keypad turns keys into answers.
+// keypad turns the keys pressed in a warning's call into answers: 5 1 2 # says that 12 people were moved.
 type keypad struct {
 	takesHelp bool // helpKey works, at any time
 	asks      bool // the other keys work, once the person has confirmed
@@ -31,7 +31,7 @@ type keypad struct {
 	said      []state.Statement // only appended to, so copies stay valid
 }
 
-// press reports whether the key belongs to an answer.
+// press handles a key, and reports whether it belongs to an answer.
 func (k *keypad) press(key byte, confirmed bool) (taken bool) {
 	switch {
 	case k.entering:
@@ -70,7 +70,7 @@ func (k *keypad) number() (n int, valid bool) {
 	return n, err == nil && len(k.digits) <= maxDigits
 }
 
-// reportLastKeys is reportKeys for a call that has ended.
+// reportLastKeys is reportKeys for a call that has ended. It also reports a number that lacks its enterKey.
 func (r *robot) reportLastKeys() {
 	k := r.reportKeys().keypad
 	if n, valid := k.number(); k.entering && valid && r.request.Unfinished != nil {

@@ -59,7 +59,7 @@ func (s *script) readBack(v *Voice) {
 		case said.NeedsHelp():
 			s.play(v.prompts.help(), never)
 		case said.Moved != nil:
-			pcm, err := v.Sound(s.ctx, notify.Speech{Text: fmt.Sprintf("已转移%d人", *said.Moved)})
+			pcm, err := v.Sound(s.ctx, notify.Speech{Text: fmt.Sprintf("已转移%d人", *said.Moved)}) // "%d people moved"
 			if err != nil {
 				pcm = v.prompts.confirmed()
 			}

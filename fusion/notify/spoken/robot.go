@@ -107,6 +107,8 @@ func (r toneListener) Deliver(p *voice.Packet, _ []voice.Target) {
 	}
 	r.tones = r.detector.Feed(r.pcm, r.tones[:0])
 	for _, t := range r.tones {
+		// A key may come both by signalling and as a tone. That is harmless until the person confirms, but would double
+		// the digits of an answer.
 		if doubled := r.progress.signalled && r.progress.confirmed; t.Begin && !doubled {
 			r.progress.press(t.Digit)
 		}

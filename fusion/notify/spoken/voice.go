@@ -195,7 +195,7 @@ func sanitiseText(text string) string {
 		for end > maxText/2 && !strings.ContainsRune("。！？；", runes[end-1]) {
 			end--
 		}
-		runes = append(runes[:end], []rune("其余内容请查看文字预警。")...)
+		runes = append(runes[:end], []rune("其余内容请查看文字预警。")...) // "See the written warning for the rest."
 	}
 	return strings.TrimSpace(string(runes))
 }

@@ -21,7 +21,7 @@ func (b *Bundle) Fragments(size int) ([]*Bundle, error) {
 			return nil, err
 		}
 		room := min(size-len(empty), len(rest))
-		for room > 0 && len(empty)+headGrowth(room)+room > size {
+		for room > 0 && len(empty)+headGrowth(room)+room > size { // a longer payload needs a longer CBOR head
 			room--
 		}
 		if room < 1 || len(all) == maxParts {

@@ -7,7 +7,7 @@ type Hold struct {
 	Payload uint64 // largest reassembled payload in octets
 	Octets  int    // octets of everything kept; a quarter of it for one source
 	Bundles int    // incomplete bundles
-	Parts   int    // gaps in one bundle
+	Parts   int    // most gaps (missing ranges) in one bundle
 	WaitMS  uint64 // longest wait for missing fragments, whatever the lifetime
 }
 

@@ -5,6 +5,10 @@ import (
 	"slices"
 )
 
+// Bundle security (RFC 9172) has two kinds of block: a BIB (IntegrityBlock) signs other blocks, and a BCB
+// (ConfidentialityBlock) encrypts them. A protected block is a target, and the protection of one target is an
+// operation. A context is the algorithm. This file has what both kinds share.
+
 // Security contexts (RFC 9173 §6.1).
 const (
 	contextHMAC = 1 // BIB-HMAC-SHA2

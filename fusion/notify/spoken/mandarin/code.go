@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// codeRules read the figures that aren't amounts: levels, roads, coordinates and telephone numbers.
+// codeRules read the figures that aren't amounts: levels, roads, coordinates and telephone numbers. Among them is a
+// road's kilometre mark: K12+300 becomes 12公里加300米 (12 km plus 300 m).
 func codeRules() []rule {
 	const roman = `\b(?:IV|VI{0,3}|I{1,3}|IX|X)\b`
 	const angle = `(` + number + `) ?[°º](?: ?(` + number + `)[′'’])?(?: ?(` + number + `)[″"”])?`
@@ -38,7 +39,7 @@ func codeRules() []rule {
 	}
 }
 
-// level reads a Roman numeral. Latin letters count as one only where a level is likely.
+// level reads a Roman numeral: Ⅱ级 (level II) becomes 二级. Latin letters count only before a word such as 级.
 func level(m []string, before, after string) string {
 	n := slices.Index(strings.Fields("I II III IV V VI VII VIII IX X"), m[0]) + 1
 	if n == 0 {
@@ -52,7 +53,8 @@ func level(m []string, before, after string) string {
 	return cardinal(int64(n))
 }
 
-// road reads a road's number. Those with three digits are highways; an expressway keeps its letter.
+// road reads a road's number. Three digits mean a highway, whose letter becomes its class: G318 is 国道三幺八 (national
+// road 318). An expressway, such as G25, keeps its letter.
 func road(m []string, before, after string) string {
 	const classes = "国道 省道 县道 乡道"
 	letter, digits := m[1], m[2]
@@ -67,6 +69,7 @@ func road(m []string, before, after string) string {
 	return strings.Fields(classes)[strings.Index("GSXY", letter)] + dial(digits)
 }
 
+// coordinate reads an angle: 28°27′N becomes 北纬28度27分. It doesn't repeat a 北纬 (north latitude) that precedes it.
 func coordinate(m []string, before, _ string) (words string) {
 	if !endsWith(before, "纬 经") {
 		words = map[string]string{"N": "北纬", "S": "南纬", "E": "东经", "W": "西经"}[m[1]+m[5]]
@@ -84,7 +87,8 @@ func dialGroups(m []string, _, _ string) string {
 	return dial(strings.TrimSuffix(strings.Join(m[1:], "，"), "，"))
 }
 
-// dialList reads the numbers after a word such as 电话. The last one may be an amount: 电话110，200人被困.
+// dialList reads the numbers after a word such as 电话 (telephone) digit by digit. The last one may be an amount
+// instead: 电话110，200人被困 (call 110, 200 people are trapped).
 func dialList(m []string, _, after string) string {
 	numbers := m[0]
 	if unitFollows(after) {
@@ -96,6 +100,8 @@ func dialList(m []string, _, after string) string {
 // code matches hotlines, and long numbers.
 var code = regexp.MustCompile(`^(?:12[13]\d\d|9[56]\d{3}|\d{7,})$`)
 
+// dialCode reads a number digit by digit if it has a leading zero, or if no unit follows and it is a hotline, a long
+// number, or an emergency number in context: 打120 (call 120), but not 120人 (120 people).
 func dialCode(m []string, before, after string) string {
 	emergency := slices.Contains([]string{"110", "119", "120", "122"}, m[0]) &&
 		(beginsWith(after, "报警 急救 求 指挥 接警 火警 电话 救护") || endsWith(before, "打 报 联系 通知"))

@@ -48,6 +48,7 @@ func cardinal(n int64) string {
 	return words
 }
 
+// byPlaces names each digit's place, with 零 (zero) for skipped places: 1050 is 一千零五十.
 func byPlaces(n int64) string {
 	names := []string{"亿", "万", "千", "百", "十"}
 	for i, place := range []int64{1e8, 1e4, 1000, 100, 10} {

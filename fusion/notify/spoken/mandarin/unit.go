@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// unitNames has the symbols in lower case.
+// unitNames maps the symbols of units, in lower case, to their Chinese names.
 var unitNames = map[string]string{
 	"mm": "毫米", "cm": "厘米", "m": "米", "km": "公里", "m2": "平方米", "km2": "平方公里", "hm2": "公顷", "ha": "公顷",
 	"m3": "立方米", "l": "升", "ml": "毫升", "s": "秒", "min": "分钟", "h": "小时", "hr": "小时", "d": "天",
@@ -13,18 +13,20 @@ var unitNames = map[string]string{
 	"kv": "千伏", "v": "伏", "kw": "千瓦", "khz": "千赫", "mhz": "兆赫", "db": "分贝", "kt": "节", "kn": "节",
 }
 
-// measures are the words before which 2 is 两.
+// measures are the measure words and units before which 2 is read 两, not 二.
 const measures = "个 人 名 位 户 次 天 周 年 小时 分钟 秒 点 米 毫 厘米 公里 公斤 公顷 海里 平方 立方 吨 亩 千 万 亿 " +
 	"条 座 处 辆 艘 台 架 支 间 家 起 倍 成 站 场 轮 件 项 份 袋 顶 元"
 
 // restOfAmount matches what makes an amount of the digits before it: a fraction, a range or a symbol.
 var restOfAmount = regexp.MustCompile(`^(?:[-~.至到]\d| ?[a-zμ%℃])`)
 
+// unitFollows reports whether the text after a number makes it an amount. 人工 (manual) and 天气 (weather) only begin
+// like the units 人 (people) and 天 (days).
 func unitFollows(text string) bool {
 	return beginsWith(text, measures+" 余 多 百帕 方") && !beginsWith(text, "人工 天气") || restOfAmount.MatchString(text)
 }
 
-// unitRules write the symbols after numbers as words.
+// unitRules write the symbols after numbers as words: 20m/s becomes 20米每秒 (20 metres a second).
 func unitRules() []rule {
 	const symbol = `([A-Za-z]+[23]?)\b`
 	return []rule{

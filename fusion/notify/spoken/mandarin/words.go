@@ -25,7 +25,9 @@ var rules = sync.OnceValue(func() []rule {
 	return slices.Concat([]rule{listItemRule()}, timeRules(), codeRules(), unitRules(), quantityRules(), signRules())
 })
 
-// listItemRule parts an item's number from a figure that follows it: 2.停课；3.24小时值班.
+// listItemRule keeps a list item's number from being read as part of a decimal. In 2.停课；3.24小时值班 (2. close
+// schools; 3. 24-hour duty), the 3 continues the list, so its dot becomes 、. After a colon or a blank, a decimal is
+// likelier, and stays.
 func listItemRule() rule {
 	item := regexp.MustCompile(`(?:^|[：:；;。\s])([1-9])\.(\d?)`)
 	return func(text string) string {
