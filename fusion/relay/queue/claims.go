@@ -7,8 +7,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// readClaim ranks an op once a thin link could carry it, so that a site without one reads no op twice. It reports
-// whether it has done so now.
+// A claim (op.Claim) says how an op may use a thin link, which is a very slow one such as Beidou. It decides the rank
+// of the op's letter: its place in that link's queues. See "The budget" in fusion/relay/THIN.md.
+
+// readClaim reads an op's claim from the record and ranks its letter, and reports whether this call did so. It waits
+// until a thin link could carry the letter, so that a site without such links doesn't read each op twice.
 func (m *Machine) readClaim(e *queuedLetter) bool {
 	if e.Kind != op.OpLetter || e.FastOnly || e.claim != nil || m.cfg.Claim == nil {
 		return false
@@ -19,7 +22,7 @@ func (m *Machine) readClaim(e *queuedLetter) bool {
 	}
 	claim, err := m.cfg.Claim(e.Key)
 	if err != nil {
-		return false // it counts as words until it is queued again
+		return false // the letter keeps the class op.Words until it is queued again
 	}
 	m.countWaiting(-1, e)
 	e.claim = &claim
@@ -35,7 +38,8 @@ func (m *Machine) readClaim(e *queuedLetter) bool {
 	return true
 }
 
-// reconsider forgets the claims of parcels that were held back while the way to some sites was only a guess.
+// reconsider is called when the routes to some sites stop being guesses. Parcels (ops that are routed along the tree)
+// for them may have been left for a fast link, so their claims are dropped, to be read again.
 func (m *Machine) reconsider(sites tree.Set) {
 	for _, e := range m.letters {
 		if c := e.claim; c != nil && c.Routed && c.Class == op.Later && c.Defines == "" && !c.For.And(sites).Empty() {
@@ -68,7 +72,7 @@ func (e *queuedLetter) urgency() fusion.Precedence {
 	return e.Precedence
 }
 
-// Foremost returns the one of some letters that goes first. It is zero if all are unknown.
+// Foremost returns the key of the letter with the best rank, or the zero Key if none of the letters is known.
 func (m *Machine) Foremost(keys []Key) Key {
 	var first *queuedLetter
 	for _, k := range keys {
@@ -107,8 +111,8 @@ func (q *Letters) claim(k Key) (op.Claim, error) {
 	})
 }
 
-// cameDownByFile reports whether a stick from above has brought a letter for a site above. Its writer is nearer to that
-// site than we are, and gave the same letter to every township.
+// cameDownByFile reports whether a USB stick from a site above us brought a letter for a site above us. It isn't worth
+// a thin link: the stick's writer is nearer to the destination, and gave the letter to every township.
 func (q *Letters) cameDownByFile(v *state.View, k Key) bool {
 	from := q.machine.letters[k].From
 	if from == 0 || q.machine.hasLink(from) {
@@ -142,8 +146,8 @@ func (q *Letters) opOf(v *state.View, k Key) (*op.Op, error) {
 	return o, err
 }
 
-// ackLevel returns the precedence of a letter's acknowledgement. On a thin link only that of flash goes at once,
-// and that of a plea overtakes even a flash that has begun.
+// ackLevel returns the precedence of a letter's acknowledgement: the letter's own, but at least immediate. A thin link
+// sends only flash and above at once, so without a fast link it is raised for ops about a call for help.
 func (q *Letters) ackLevel(c op.Content) fusion.Precedence {
 	level := min(fusion.Precedence(levelOf(c)), fusion.Immediate)
 	o, isOp := c.(*op.Op)

@@ -2,8 +2,8 @@ package queue
 
 import "github.com/guantong-net/guantong/fusion"
 
-// ClockNote is a note about clocks, on a link that isn't thin. As an input it goes to the site, as an output it has
-// come from there. It looks like news of a content that nobody has asked for, which older releases ignore.
+// ClockNote carries data by which two sites compare their clocks, on a link that isn't thin. As an input it is sent to
+// Site; as an output it came from there. It poses as an answer about an unrequested file, which older releases ignore.
 type ClockNote struct {
 	Link LinkID // 0: it came in a bundle
 	Site fusion.Site

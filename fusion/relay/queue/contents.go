@@ -121,7 +121,7 @@ func (in Wants) apply(m *Machine) {
 		} else if w.Precedence.Above(old.Precedence) && old.link == nil {
 			old.Precedence = w.Precedence
 		} else if m.hasFasterLink(old) {
-			m.cancelDownload(old) // startDownloads resumes it there
+			m.cancelDownload(old) // startDownloads resumes it on the faster link
 		}
 	}
 	for h, d := range m.wants {

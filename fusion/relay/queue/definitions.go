@@ -8,10 +8,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/op"
 )
 
-// definition is a unit or a group on the way to one neighbour, with the letters that need it there or beyond.
+// definition tracks the ops that make one unit or group known at one destination, and the ops that need it to be shown
+// in full, as a text needs its sender's name. On a thin link a definition takes the rank of an op that needs it.
 type definition struct {
-	letters []*queuedLetter // the newest that bring it to each site
-	needers []*queuedLetter
+	letters []*queuedLetter // the newest letters that bring the definition to each site
+	needers []*queuedLetter // the letters that need the definition
 }
 
 type definitions map[topic]*definition
@@ -26,6 +27,7 @@ func (all definitions) of(e *queuedLetter, name string) *definition {
 
 func isWithdrawn(e *queuedLetter) bool { return e.withdrawn }
 
+// serves reports whether e still has to bring its definition to a site or a terminal that needer goes to.
 func (e *queuedLetter) serves(needer *queuedLetter) bool {
 	return !e.withdrawn && (e.Dest.Terminal() || !e.claim.For.And(needer.claim.For).Empty())
 }
@@ -33,7 +35,7 @@ func (e *queuedLetter) serves(needer *queuedLetter) bool {
 // define notes a letter that brings the definition, and ranks it.
 func (d *definition) define(e *queuedLetter) {
 	if !slices.ContainsFunc(d.letters, func(x *queuedLetter) bool { return !x.withdrawn || x.givenUp }) {
-		d.needers = slices.DeleteFunc(d.needers, isWithdrawn) // they have had an earlier one
+		d.needers = slices.DeleteFunc(d.needers, isWithdrawn) // an earlier definition has served those
 	}
 	replaced := func(x *queuedLetter) bool { return x.withdrawn || x.claim.For.Minus(e.claim.For).Empty() }
 	d.letters = append(slices.DeleteFunc(d.letters, replaced), e)
@@ -62,6 +64,7 @@ func (r rank) raisedTo(s rank) rank {
 	return r
 }
 
+// forget drops withdrawn letters. Withdrawn needers stay while their definition is owed, since they set its rank.
 func (all definitions) forget() {
 	maps.DeleteFunc(all, func(_ topic, d *definition) bool {
 		if d.letters = slices.DeleteFunc(d.letters, isWithdrawn); len(d.letters) > 0 {
@@ -88,7 +91,7 @@ func (m *Machine) pullDefinitions(e *queuedLetter) {
 	}
 }
 
-// releaseDefinitions undoes that for a letter that was given up.
+// releaseDefinitions undoes pullDefinitions for a letter that was given up or moved.
 func (m *Machine) releaseDefinitions(e *queuedLetter) {
 	for _, name := range e.claim.Needs {
 		d := m.definitions.of(e, name)
@@ -100,12 +103,13 @@ func (m *Machine) releaseDefinitions(e *queuedLetter) {
 	}
 }
 
+// setRank changes a letter's rank, and queues the letter again unless it was sent and can wait for its answer.
 func (m *Machine) setRank(e *queuedLetter, r rank) {
 	if r == e.rank {
 		return
 	}
 	unsent := len(e.queuedOn) > 0 || (len(e.activeOn) == 0 && e.retryAt.IsZero())
-	// If a card has lost it, a call for help mustn't wait for the repetition of something routine.
+	// A Beidou card may have lost the letter. Once it is as urgent as flash, it mustn't wait for a slow repetition.
 	hurries := e.onlyThin() && !e.flashOrAbove() && r.precedence.Above(fusion.Immediate)
 	m.unqueue(e)
 	if e.rank = r; unsent || hurries {

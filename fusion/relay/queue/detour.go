@@ -13,9 +13,9 @@ import (
 
 const (
 	avoidPenalty = 24 * time.Hour // makes any other way better
-	// hopelessTries is when a letter for a silent site stops holding up the device's other neighbours.
+	// After hopelessTries, a letter for a silent site gives way to the device's other neighbours.
 	hopelessTries = 2
-	detourSlower  = 3 // a further hop each way, and signatures
+	detourSlower  = 3 // multiplies the wait for an answer: a detour adds a hop each way, and signatures
 )
 
 // Hearing is the input that says what a radio net knows of a link's station.
@@ -37,7 +37,8 @@ func (in Hearing) apply(m *Machine) {
 	}
 }
 
-// cameRound is the input that says by which neighbour a site's letter for us has come.
+// cameRound is the input that says which neighbour brought an author's letter for us. If it took a slow detour, our
+// answers return the same way, and our own thin links to the author count as silent.
 type cameRound struct{ author, by fusion.Site }
 
 func (in cameRound) apply(m *Machine) {
@@ -50,7 +51,7 @@ func (in cameRound) apply(m *Machine) {
 	}
 }
 
-// hurry ends the waits for acknowledgements on thin links, for destinations whose way has changed.
+// hurry lets urgent letters that went by a thin link be sent again at once, if their destination's way has changed.
 func (m *Machine) hurry(changed func(dest fusion.Site) bool) {
 	for _, e := range m.letters {
 		if e.waitsForThin && !e.detoured && e.urgent() && changed(e.Dest) {
@@ -67,16 +68,18 @@ func (e *queuedLetter) urgent() bool {
 func (m *Machine) detourFor(e *queuedLetter) fusion.Site {
 	routes := &m.routes.Tree
 	next := routes.Next.Get(e.Dest)
+	// Our own parcels need no detour here: the record makes a new op for them when their route changes.
 	routed := e.claim != nil && e.claim.Routed && e.Author == m.cfg.Self
 	if next == 0 || routed || routes.Fast.Has(e.Dest) || (e.rank.class >= op.State && !e.urgent()) {
 		return 0
 	}
-	linkFirst := routes.ByFiles.Has(e.Dest) && m.hasLink(e.Dest) && e.tries < hopelessTries // a stick may take hours
+	linkFirst := routes.ByFiles.Has(e.Dest) && m.hasLink(e.Dest) && e.tries < hopelessTries // a USB stick takes hours
 	if next == e.Dest || !routes.Open.Has(e.Dest) || linkFirst {
 		next = 0
 	}
 	switch by := m.cameBy[e.Dest]; {
 	case e.Author == m.cfg.Self && by != 0 && e.tries < hopelessTries && (m.hasOwnLink(by) || m.readsSigned(by)):
+		// The destination's last letter came by this neighbour, so that way probably works.
 		return by
 	case next == 0 || m.hasOwnLink(next):
 		return next
@@ -94,7 +97,7 @@ func (m *Machine) hasLink(s fusion.Site) bool {
 	return slices.ContainsFunc(m.links, func(l *link) bool { return l.neighbour == s })
 }
 
-// stationsFor lists the neighbours that repetitions try in turn: the route's, and the others on a net.
+// stationsFor lists the neighbours that a repeated letter tries in turn: next, then the other stations of a radio net.
 func (m *Machine) stationsFor(dest, next fusion.Site) []fusion.Site {
 	all := []fusion.Site{next}
 	for _, l := range m.links {
@@ -105,8 +108,8 @@ func (m *Machine) stationsFor(dest, next fusion.Site) []fusion.Site {
 	return all
 }
 
-// avoids reports whether a letter should leave out a link. It goes straight while that may work, and otherwise
-// takes the detour and the silent link in turn.
+// avoids reports whether a letter that has a detour should leave out a link. The letter goes straight to its
+// destination while that answers, and otherwise takes the detour and the silent link in turn.
 func (m *Machine) avoids(l *link, e *queuedLetter, detour fusion.Site) bool {
 	if detour == 0 {
 		return false

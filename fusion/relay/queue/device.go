@@ -9,7 +9,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/op"
 )
 
-// The links of one card or radio share its time. See "One device, many neighbours" in fusion/relay/THIN.md.
+// The links of one Beidou card or radio share its air time. An op for several of their neighbours can go "to all": in
+// one signed broadcast. See "One device, many neighbours" in fusion/relay/THIN.md.
 
 const (
 	minRiders   = 2 // for fewer, the signature costs more than the copies
@@ -115,13 +116,15 @@ func (m *Machine) noteProgress(l *link) {
 
 func (m *Machine) isShared(l *link) bool { return len(slices.Collect(m.sameDevice(l))) > 1 }
 
-// isIdleAck reports whether an acknowledgement leaves a shared device to words. Twenty neighbours' would fill it.
+// isIdleAck reports whether a letter is an acknowledgement that must wait until a shared device is idle. Otherwise the
+// acknowledgements for twenty neighbours would leave no time for people's messages.
 func (m *Machine) isIdleAck(e *queuedLetter) bool {
 	return e.Kind == op.AckLetter && !e.flashOrAbove() &&
 		slices.ContainsFunc(m.links, func(l *link) bool { return l.neighbour == e.Dest && m.isShared(l) })
 }
 
-// sumPause is longer on a net, whose stations may all have such sums.
+// sumPause returns the pause between two values of a changing count (op.Sum). It is longer on a radio net, where every
+// station may be sending such counts.
 func (m *Machine) sumPause(l *link) time.Duration {
 	if l.onNet {
 		return max(l.profile.pause(), netSumPause)

@@ -9,14 +9,14 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// Draft is a letter that a message would become.
+// Draft is the letter that an unsent message would become. It lets Preview tell the writer how long it would wait.
 type Draft struct {
 	Letter Letter
 	Claim  op.Claim
 }
 
-// Drafts returns the letters for some neighbours that after has more than before, and that bring a message. See
-// state.View.WithRelayed.
+// Drafts returns the letters that would bring a message to some neighbours. before is the record as it is, and after is
+// the record as if the message were sent: see state.View.WithRelayed.
 func Drafts(before, after *state.View, neighbours []fusion.Site) (drafts []Draft, _ error) {
 	self, err := before.Site()
 	incarnation, sendingErr := before.SendingIncarnation()

@@ -11,8 +11,8 @@ import (
 // reopenAfter is when an envelope is tried again. Its author may have become known meanwhile.
 const reopenAfter = time.Minute
 
-// openEnvelopes queues the letters of the record's envelopes like letters from a link. The command that takes a
-// letter also deletes its envelope.
+// openEnvelopes decrypts the record's envelopes (encrypted letters that came on a USB stick), and queues their letters
+// like those from a link. The command that takes a letter also deletes its envelope.
 func (q *Letters) openEnvelopes() error {
 	if q.cfg.OpenEnvelope == nil {
 		return nil
@@ -24,7 +24,7 @@ func (q *Letters) openEnvelopes() error {
 			opened[id], err = q.now, q.openEnvelope(id)
 		}
 	}
-	for _, b := range q.batches { // these aren't opened again while they wait
+	for _, b := range q.batches { // an envelope isn't opened again while its letter waits for the record
 		for _, x := range b.letters {
 			if !x.letter.Envelope.IsZero() {
 				opened[x.letter.Envelope] = q.now

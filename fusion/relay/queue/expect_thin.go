@@ -10,6 +10,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+// These estimates tell people when a letter will have crossed a thin link. Such a link has five lanes, the most urgent
+// first. Links that share a Beidou card or a radio take turns within a lane.
+
 // A short frame's octets besides its text. A test in package tree compares them with the codec.
 const (
 	plainFrame   = 46
@@ -113,7 +116,7 @@ type deviceLoad struct {
 	broadcast map[fusion.ID]bool // the items that are counted, and go to all neighbours at once
 }
 
-// isCopy reports whether a letter goes in a transmission that is counted already.
+// isCopy notes a letter's broadcast as counted, and reports whether it was counted before.
 func (d *deviceLoad) isCopy(l *link, e *queuedLetter) bool {
 	if !l.profile.Broadcast || e.claim == nil || e.claim.Item.IsZero() {
 		return false
@@ -130,7 +133,7 @@ func (d *deviceLoad) addOwn(l *link, x inLine) {
 	}
 }
 
-// addOther adds another link's earlier lanes, and in the same lane one packet for each of ours.
+// addOther adds what another link of the device sends first: its earlier lanes, and in our lane as much as we send.
 func (d *deviceLoad) addOther(l *link) {
 	turns, octets := l.profile.wholePackets(d.inLane), int64(0)
 	for _, x := range l.line() {

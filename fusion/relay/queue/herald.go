@@ -20,7 +20,8 @@ const (
 	linkPause = 10 * time.Second
 )
 
-// Herald decides when a site makes new statements about its place in the tree and its links.
+// Herald decides when a site signs new statements, which tell the other sites its place in the tree and its links. It
+// holds back news of links that drop out briefly or flap.
 type Herald struct {
 	self       fusion.Site
 	key        op.Key
@@ -51,7 +52,7 @@ func (h *Herald) Due(now time.Time, v *state.View, links tree.Links) (state.Tree
 	return due, err
 }
 
-// settled returns the links, but keeps as stated those that have only just become worse.
+// settled returns the links to state. A link that is worse than last stated keeps its old status for linkGrace.
 func (h *Herald) settled(now time.Time, stated, links tree.Links) tree.Links {
 	var kept tree.Set
 	since := make(map[fusion.Site]time.Time)

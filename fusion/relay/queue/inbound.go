@@ -51,7 +51,7 @@ const (
 	// ackPatience is how long an acknowledgement waits for the answer that often follows it, so that both take one
 	// write to the disk.
 	ackPatience = 100 * time.Millisecond
-	// foreignBatchInterval is the same for a foreign node. One of them, HDTN, stops reading while a few of
+	// foreignBatchInterval is batchInterval for a foreign node. One of them, HDTN, stops reading while a few of
 	// its bundles have no answer.
 	foreignBatchInterval = 100 * time.Millisecond
 	maxTries             = 5 // proposals without progress before a letter is rejected
@@ -100,7 +100,7 @@ func (q *Letters) handleArrived(a Arrived) {
 		q.feed(Reject{Link: a.Link, Transfer: a.Transfer, Later: true})
 		return
 	}
-	// Only a new letter shows a way, since anybody can replay an old one under a neighbour's call sign.
+	// Only a new letter proves a route to its author: anybody can replay an old one under a neighbour's call sign.
 	wayChanged := author != a.Neighbour || q.machine.cameBy[author] != 0
 	if wayChanged && x.letter.Dest == q.cfg.Self && !bearer.IsForeign(a.Neighbour) && !q.gotByFile(a.Neighbour, author) {
 		q.feed(cameRound{author, a.Neighbour})
@@ -265,8 +265,8 @@ func (q *Letters) isAbove(upper, lower fusion.Site) bool {
 	return err == nil && t.Within(lower, upper)
 }
 
-// mayBeVouchedLater reports whether a letter may be taken later although nobody may vouch for it now.
-// Meanwhile its author uses its own link.
+// mayBeVouchedLater reports whether a letter's voucher forwards for its author. Such a letter is refused only while the
+// author has its own link to us, so the sender may try again.
 func (q *Letters) mayBeVouchedLater(data []byte) bool {
 	l, c, err := op.Read(data)
 	return err == nil && slices.Contains(q.peers[op.Author(c)].Via, l.Voucher())

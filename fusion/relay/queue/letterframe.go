@@ -7,6 +7,7 @@ package queue
 // number, so earlier releases ignore it.
 const letterFramesTransfer = clockTransfer + 1
 
+// offerShortForms tells the neighbour that we read letterFrames and deflated bundles.
 func (m *Machine) offerShortForms(l *link) {
 	if m.cfg.LoadLetter != nil {
 		l.queueControl(&frame{kind: stopFrame, transfer: letterFramesTransfer})

@@ -320,8 +320,8 @@ func (q *Letters) readStream(v *state.View, st ledger.Stream) ([]Input, error) {
 	return inputs, nil
 }
 
-// voidDistance is how far our numbers may run ahead of a gap. Short frames count from the first gap, and reach twice
-// as far.
+// voidDistance is how far our op numbers may run ahead of a given-up one before its void must cross a thin link. Short
+// frames count their numbers from the first gap, and can count only twice as far.
 const voidDistance = 1024
 
 // readVoids offers or withdraws a stream's void. A gap holds up no op, so a void seldom crosses a thin link.
@@ -497,7 +497,8 @@ func (q *Letters) acknowledge(b ledger.Inbox, resend bool, level fusion.Preceden
 	if len(b.Taken) == 0 {
 		return
 	}
-	if old := q.machine.letters[k]; old != nil && len(old.queuedOn) > 0 { // it still has to answer that one too
+	// The new acknowledgement replaces one that is still queued, so it must be at least as urgent.
+	if old := q.machine.letters[k]; old != nil && len(old.queuedOn) > 0 {
 		level = min(level, old.Precedence)
 	}
 	if resend {

@@ -9,7 +9,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// LineItem is a letter with people's words that depends on a thin link.
+// LineItem is one entry of the line that dispatchers see: a message, an alert or the like that depends on a thin link.
 type LineItem struct {
 	Dest       fusion.Site
 	Op         fusion.ID
@@ -25,7 +25,7 @@ type LineItem struct {
 // excerptRunes limits the text of a LineItem.
 const excerptRunes = 60
 
-// wordsOnThinLinks lists the letters in which people are interested, the newest first.
+// wordsOnThinLinks lists the letters of the classes op.Help and op.Words that depend on a thin link, the newest first.
 func (m *Machine) wordsOnThinLinks() (all []*queuedLetter) {
 	for _, e := range m.letters {
 		if e.claim != nil && e.claim.Class <= op.Words && m.dependsOnThin(e) {
@@ -36,7 +36,7 @@ func (m *Machine) wordsOnThinLinks() (all []*queuedLetter) {
 	return all
 }
 
-// Line lists the first letters by rank, and all that were moved. It counts the others.
+// Line lists the first limit letters by rank, and all that a dispatcher has moved. more counts the others.
 func (q *Letters) Line(limit int) (items []LineItem, more int, err error) {
 	m := q.machine
 	all := m.wordsOnThinLinks()

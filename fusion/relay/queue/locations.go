@@ -11,6 +11,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+// Units' locations cross fast links in batches, apart from letters and without acknowledgements. Package locations
+// makes and reads the batches; this file cuts them into frames and chooses their links.
+
 // locationsPause is the shortest time between two looks at the feed of locations.
 const locationsPause = 200 * time.Millisecond
 
@@ -85,14 +88,14 @@ func (q *Letters) readLocations(v *state.View) error {
 	if err != nil {
 		return err
 	}
-	var framed tree.Set
+	var framed tree.Set // the neighbours that get batches from this node
 	for s, l := range q.machine.locationLinks(plan.Tree.Members) {
 		if l.locations.sender == nil {
 			key, err := v.MemberKey(plan.Tree, s)
 			if err != nil {
 				return err
 			}
-			if key == nil { // it only has a member's number, and may not know the frame
+			if key == nil { // the neighbour isn't the member with that number, and may not know the frame
 				continue
 			}
 			l.locations.sender = locations.NewSender(s)
@@ -121,8 +124,8 @@ func (m *Machine) locationLinks(sites tree.Set) map[fusion.Site]*link {
 	return best
 }
 
-// withoutFrames returns those of some sites that this node reaches by a fast link that takes no batches, and no
-// other node reaches.
+// withoutFrames returns the sites in among that can't get batches: this node has a fast link there that doesn't carry
+// locationsFrames, and no other node has a fast link there.
 func (m *Machine) withoutFrames(among tree.Set) (sites tree.Set) {
 	for s := range among.All() {
 		reaches := func(l *link) bool {

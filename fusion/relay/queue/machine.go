@@ -69,7 +69,7 @@ type queuedLetter struct {
 	lostOn   LinkID // the link of a Beidou card that last sent it without an acknowledgement; 0: none
 
 	detoured  bool      // it was last sent to another site than its destination
-	detours   int       // how often that was so
+	detours   int       // how often it was sent by a detour
 	early     bool      // its next copy is that of repeatEarly
 	overdueAt time.Time // its retryAt without that copy
 	yields    bool      // it takes the last lane of thin links; changes only while it is in no queue
@@ -77,14 +77,14 @@ type queuedLetter struct {
 
 	claim   *op.Claim // nil until a thin link could carry it
 	rank    rank      // changes only while it is in no queue
-	ownRank rank      // while nothing needs it, and nobody has moved it
-	share   *share    // its sender's; may be nil
+	ownRank rank      // its rank before other letters or a dispatcher changed it
+	share   *share    // its sender's use of the thin link; may be nil
 	givenUp bool      // it was withdrawn without having arrived
 
 	left departure // when it last left a thin link
 }
 
-// flashOrAbove includes a call for help that may need a thin link.
+// flashOrAbove goes by the letter's rank, in which a call for help that may need a thin link counts as flash.
 func (e *queuedLetter) flashOrAbove() bool { return e.rank.precedence.Above(fusion.Immediate) }
 
 // queueEntry is an entry in a queue. It is stale once the letter's generation has changed.
@@ -184,9 +184,9 @@ type Machine struct {
 	lastHeard        map[fusion.Site]time.Time   // when a neighbour, or a site behind a foreign node, was last heard
 	silences         map[fusion.Site]*silence    // for sites behind foreign nodes
 	checkedForLoss   map[fusion.Site]time.Time   // when lost letters to them were last looked for
-	hasSentBlind     bool                        // no other letter can get lost unnoticed
+	hasSentBlind     bool                        // a letter was sent on a blind link, where it may be lost unseen
 	scannedAt        time.Time
-	cameBy           map[fusion.Site]fusion.Site // the neighbour that has brought a site's last letter on a slow detour
+	cameBy           map[fusion.Site]fusion.Site // the neighbour that brought a site's last letter on a slow detour
 	gathering        bool                        // more offers follow at once, and thin links wait for them
 	alone            bool                        // this node has no quorum
 	majorityAt       map[fusion.Site]time.Time   // when hasMajority last held
@@ -220,7 +220,8 @@ func (m *Machine) Handle(now time.Time, in Input) []Output {
 		m.now = now
 	}
 	m.out = m.out[:0]
-	if m.now.Sub(m.scannedAt) >= scanEvery { // before the input, which may be an op's end with its successor to follow
+	if m.now.Sub(m.scannedAt) >= scanEvery {
+		// Forget before the input: it may give up an op whose replacement comes next, and needs the same entries.
 		m.budget.forget(m.now)
 		m.definitions.forget()
 	}
@@ -314,6 +315,7 @@ func (m *Machine) enqueue(e *queuedLetter) {
 	if m.readClaim(e) {
 		defer m.pullDefinitions(e)
 	}
+	// A letter that is unlikely to be of use goes last on thin links.
 	e.yields = (e.early && e.rank.class != op.Help) || m.isHopeless(e) || m.isUnlikely(e) || m.isIdleAck(e)
 	e.decision = m.decide(e)
 	for _, c := range e.decision.Chosen {

@@ -9,7 +9,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// Move is a dispatcher's change to a letter's place on thin links.
+// Move is a dispatcher's change to a letter's place on thin links: it goes first, or it waits for a fast link.
 type Move struct {
 	Key Key
 	To  string // state.MoveForward or state.MoveLater
@@ -53,6 +53,8 @@ func (m *Machine) moveOf(e *queuedLetter) (to string, index int) {
 	return m.budget.moves[i].To, i
 }
 
+// movedRank returns a letter's rank after its move, if any. Letters that are moved forward go in the order of their
+// moves, right behind those about calls for help.
 func (m *Machine) movedRank(e *queuedLetter) rank {
 	r := e.ownRank
 	switch to, i := m.moveOf(e); to {
@@ -60,7 +62,9 @@ func (m *Machine) movedRank(e *queuedLetter) rank {
 		r.class, r.lane = op.Later, lastLane
 	case state.MoveForward:
 		first := m.behindHelp()
-		r.anyBearer = !m.isUrgentEnough(e, r) // else it might leave a card that works for a radio that is untried
+		// Allow every bearer only if none would take the letter. Otherwise it might leave a working link for an untried
+		// one.
+		r.anyBearer = !m.isUrgentEnough(e, r)
 		r.lane, r.turn = flashLane, first.turn.Add(time.Duration(i+1))
 		r.lift = int(r.precedence) - first.standing()
 		r = e.ownRank.raisedTo(r)
@@ -115,7 +119,8 @@ type departure struct {
 	neighbour fusion.Site
 }
 
-// noteDeparture handles a transfer that a thin link no longer has. It returns false if that was recalled.
+// noteDeparture records when a transfer's letters left a thin link. If a dispatcher had recalled the transfer, it
+// queues the letter again instead, and returns false.
 func (m *Machine) noteDeparture(l *link, t *outgoing) bool {
 	for _, r := range t.riders {
 		r.letter.left = departure{m.now, l.profile.Name, r.link.neighbour}

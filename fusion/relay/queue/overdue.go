@@ -7,15 +7,19 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/op"
 )
 
+// Nobody confirms a transfer on a thin link, so a loss shows only as an overdue acknowledgement. This file decides when
+// to repeat a letter. A link with a profile.Period is a Beidou card, which sends one packet in each period.
+
 const (
 	// rerouteTime lets the tree find another way before a letter takes a link that has just fallen silent.
 	rerouteTime = 2*linkGrace + time.Second
 	// netPatience is the wait for each station of a net, which repeats lost packets itself but is slow to answer.
 	netPatience = 40 * time.Second
-	lossyFor    = 6 * time.Hour
+	lossyFor    = 6 * time.Hour // how long a card sends early copies after a loss or a broadcast
 )
 
-// noteOverdue judges the thin link that has sent a letter whose wait is over. It reports whether to repeat it now.
+// noteOverdue handles a letter whose wait is over, and reports whether to repeat it now. It may mark the thin link that
+// sent the letter as silent. If there are other neighbours, the letter then waits for a new route.
 func (m *Machine) noteOverdue(e *queuedLetter) bool {
 	l := m.link(e.lastUnconfirmed.Link)
 	if l == nil || e.early {
@@ -36,11 +40,11 @@ func (m *Machine) noteOverdue(e *queuedLetter) bool {
 	return false
 }
 
-// repeatEarly plans one copy of people's words for a card's idle time, since finding a loss takes many minutes. An
-// acknowledgement that comes at once saves it. The copy of a call for help doesn't wait for idle time.
+// repeatEarly plans a second copy of a letter for a card's idle time, since noticing a loss takes many minutes. A
+// prompt acknowledgement cancels the copy. The copy of a call for help doesn't wait for idle time.
 func (m *Machine) repeatEarly(l *link, e *queuedLetter) {
 	wanted := e.rank.anyBearer || (e.rank.class == op.Words && m.now.Sub(l.lossAt) < lossyFor)
-	if e.Kind == op.AckLetter { // a command card has far less time for a repetition than we have
+	if e.Kind == op.AckLetter { // a card that broadcasts to many has far less time to repeat than we have
 		wanted = m.now.Sub(l.broadcastAt) < lossyFor
 	}
 	first := e.Kind != op.VoidLetter && e.tries == 1 && !e.detoured && e.Size < longLetter
@@ -51,7 +55,8 @@ func (m *Machine) repeatEarly(l *link, e *queuedLetter) {
 
 func (p *profile) promptAnswer() time.Duration { return p.Period + 2*p.Delay }
 
-// countTry notes that a letter was sent. An early copy is no try, and hardly puts off the search for another way.
+// countTry counts a sending of a letter, and lengthens the wait for its answer on a detour or a radio net. The copy
+// from repeatEarly isn't counted and keeps about the first deadline, so that another way is tried in time.
 func (m *Machine) countTry(l *link, e *queuedLetter) {
 	if e.detoured = l.neighbour == m.detourFor(e); e.detoured {
 		e.retryAt = m.now.Add(max(e.retryAt.Sub(m.now), detourSlower*l.profile.ackTimeout(e)))
@@ -69,8 +74,8 @@ func (m *Machine) countTry(l *link, e *queuedLetter) {
 	m.repeatEarly(l, e)
 }
 
-// repeatPassedOver repeats the letters that a card has sent well before one that is acknowledged now. It waits a
-// moment, since the same acknowledgement may name them too.
+// repeatPassedOver repeats the letters that a card sent well before an acknowledged one, since they are probably lost.
+// It waits a moment, because the same acknowledgement may name them too.
 func (m *Machine) repeatPassedOver(acked *queuedLetter) {
 	l := m.link(acked.lastUnconfirmed.Link)
 	if l == nil || l.profile.Period == 0 || acked.Kind != op.OpLetter {

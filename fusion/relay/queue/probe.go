@@ -28,7 +28,7 @@ const probeMark = "guantong: probe of links"
 func (in Probe) apply(m *Machine) {
 	switch l := m.link(in.Link); {
 	case l == nil || !l.ready || l.profile.isThin():
-	case !l.profile.Bundles: // the digest doesn't fit, so the neighbour says "refused" and keeps nothing
+	case !l.profile.Bundles: // the digest is wrong on purpose: the neighbour answers "refused" and keeps nothing
 		l.lastNumber++
 		l.probeNumber, l.probeNonce = l.lastNumber, in.Nonce
 		l.queueControl(&frame{kind: dataFrame, transfer: l.probeNumber, first: true, total: 1, data: []byte{0}})

@@ -55,7 +55,7 @@ func (q *Letters) site(s fusion.Site) state.Peer {
 	return p
 }
 
-// mayWriteToUs reports whether a site is a neighbour, or a member that its first letter makes one.
+// mayWriteToUs reports whether a site is enrolled here, or is a member of the tree, which its first letter enrols.
 func (q *Letters) mayWriteToUs(s fusion.Site) bool {
 	if isAdmitted(q.peers[s]) {
 		return true
@@ -64,8 +64,9 @@ func (q *Letters) mayWriteToUs(s fusion.Site) bool {
 	return may
 }
 
-// gotByFile reports whether a neighbour has no link to a site whose letter it brings, while we have one. Only a fast
-// link keeps us told of its links.
+// gotByFile reports whether a neighbour must have got an author's letter from a USB stick, since it has no link to the
+// author. Our own link to the author is then no worse than that detour. We know a neighbour's links only if we have a
+// fast link to it.
 func (q *Letters) gotByFile(neighbour, author fusion.Site) bool {
 	m := q.machine
 	if neighbour == author || !m.hasOwnLink(neighbour) || !m.hasLink(author) || m.routes.Tree.Fast.Has(author) {

@@ -93,8 +93,8 @@ func (p *profile) ackTimeout(e *queuedLetter) time.Duration {
 	return wait + (ackPauseFactor+1)*p.airTime(ackOctets)
 }
 
-// pausedUntil returns when a letter may go by a link. A thin one pauses between the values of a sum, and between
-// acknowledgements unless they are urgent or something else is sent.
+// pausedUntil returns when a letter may go by a link. A thin link pauses between two values of a changing count
+// (op.Sum), and between acknowledgements unless they are urgent or can go along with another letter.
 func (m *Machine) pausedUntil(l *link, e *queuedLetter) time.Time {
 	switch {
 	case l.profile.isFast():
@@ -106,7 +106,7 @@ func (m *Machine) pausedUntil(l *link, e *queuedLetter) time.Time {
 	return time.Time{}
 }
 
-// pause is so long that something short uses a tenth of a thin link's time.
+// pause returns the gap between short letters, such as acknowledgements, that keeps them to a tenth of a link's time.
 func (p *profile) pause() time.Duration { return ackPauseFactor * p.airTime(ackOctets) }
 
 // scheduleAcks notes that a transfer begins on a thin link. An acknowledgement starts a pause; anything else

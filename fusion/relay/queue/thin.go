@@ -86,8 +86,8 @@ func (t *Thin) Out(now time.Time, data []byte) ([]byte, error) {
 // maxFresh limits the numbers that a Thin remembers for the next acknowledgement.
 const maxFresh = 256
 
-// shorten keeps an acknowledgement small, although each op that waits for a fast link leaves a gap. The origin adds
-// up what it is told, and an op that it repeats is named again.
+// shorten keeps an acknowledgement small: each op that waits for a fast link leaves a gap in the numbers. It keeps the
+// first range, the last few, and those with newly arrived ops. The origin remembers what we acknowledged before.
 func (t *Thin) shorten(numbers op.Ranges) (kept op.Ranges) {
 	for i, r := range numbers {
 		fresh := slices.ContainsFunc(t.fresh, func(n uint64) bool { return r.Low <= n && n <= r.High })
@@ -99,6 +99,7 @@ func (t *Thin) shorten(numbers op.Ranges) (kept op.Ranges) {
 	return kept
 }
 
+// seal encodes a letter as a short frame. A tag made with the two neighbours' key stands in for its signature.
 func (t *Thin) seal(now time.Time, content op.Content, dest fusion.Site) ([]byte, error) {
 	h := thinHeader{from: op.Author(content), to: dest}
 	switch c := content.(type) {

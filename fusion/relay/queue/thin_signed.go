@@ -13,6 +13,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+// A short frame normally has only a tag, made with a key that the two ends of the thin link share. A letter that is
+// broadcast, or passes further sites, may keep its author's signature instead, so that other sites can check it.
+
 func readsSigned(r Record, s fusion.Site) bool {
 	reads, _ := state.Find(r, (*state.View).ReadsDenseFrames, s)
 	return reads
@@ -21,7 +24,8 @@ func readsSigned(r Record, s fusion.Site) bool {
 // ReadsSigned reports whether the neighbour knows dense and signed frames, and shared transmissions.
 func (t *Thin) ReadsSigned() bool { return readsSigned(t.cfg.Record, t.cfg.Neighbour) }
 
-// needsSignature reports whether a letter must convince a site that doesn't believe the pair's tag.
+// needsSignature reports whether a letter goes with its signature. Our own needs none if the neighbour is its
+// destination or forwards for that. Letters from or to field terminals, and by older neighbours, always get a tag.
 func (t *Thin) needsSignature(author, dest fusion.Site) bool {
 	if author == t.cfg.Self {
 		p, _ := state.Find(t.cfg.Record, (*state.View).Peer, dest)

@@ -48,7 +48,7 @@ func (m *Machine) dependsOnThin(e *queuedLetter) bool {
 // carriers lists the thin links that have a letter, or else those that would take it now.
 func (m *Machine) carriers(e *queuedLetter) []*link {
 	links := slices.Concat(e.activeOn, e.queuedOn)
-	refused := e.waitsForThin && e.refusals == 0 // by the codec
+	refused := e.waitsForThin && e.refusals == 0 // it couldn't be made into a short frame
 	if len(links) == 0 && e.left.at.IsZero() && !refused {
 		for _, c := range m.choices(e) {
 			links = append(links, m.link(c.Link))
@@ -97,7 +97,7 @@ func (m *Machine) thinWay(e *queuedLetter) ThinWay {
 	return w
 }
 
-// Compare puts the way first by which a letter has come further, or will arrive earlier.
+// Compare orders two ways, the better first: the letter left by it last, or isn't held there, or will arrive earlier.
 func (w ThinWay) Compare(x ThinWay) int {
 	const never = time.Duration(1<<63 - 1)
 	return cmp.Or(x.Left.Compare(w.Left), cmp.Compare(w.Held, x.Held),

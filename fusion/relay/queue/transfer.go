@@ -43,7 +43,7 @@ func (m *Machine) sendNext(l *link) {
 			t = m.startTransfer(l, level)
 		}
 		p := fusion.Precedence(level)
-		if p == fusion.Routine && len(l.locations.unsent) > 0 { // they have a budget, and mustn't wait for a backlog
+		if p == fusion.Routine && len(l.locations.unsent) > 0 { // locations are rationed, so they can go first
 			m.send(l, p, l.nextLocationsFrame())
 			return
 		}
@@ -266,7 +266,7 @@ func (in Received) apply(m *Machine) {
 	case takenFrame:
 		if t := l.sent[f.transfer]; t != nil {
 			l.endTransfer(t)
-			if l.progressAt = m.now; l.minority {
+			if l.progressAt = m.now; l.minority { // only the answers of the site's majority count
 				return
 			}
 			m.awaitAck(l, t.letter)
@@ -293,6 +293,7 @@ func (in Received) apply(m *Machine) {
 	case unavailableFrame:
 		m.handleUnavailable(l, f)
 	case stopFrame:
+		// Special transfer numbers in a stopFrame announce the neighbour's quorum and the forms that it reads.
 		m.hearQuorum(l, f.transfer)
 		l.readsLetterFrames = l.readsLetterFrames || (f.transfer == letterFramesTransfer && !l.profile.dataOnly())
 		l.readsDeflated = l.readsDeflated || (f.transfer == deflateTransfer && !l.profile.dataOnly())
@@ -334,7 +335,7 @@ func (m *Machine) handleRefused(l *link, f frame) {
 	}
 	l.endTransfer(t)
 	delete(l.peerPartials, t.digest)
-	if len(t.riders) > 0 { // each goes by itself
+	if len(t.riders) > 0 { // the broadcast failed: without Op, each letter is sent separately
 		for _, r := range append(t.riders, rider{l, t.letter}) {
 			r.letter.Op, r.letter.retryAt = fusion.ID{}, m.now
 		}

@@ -25,7 +25,7 @@ func (m *Machine) unanswered(l *link) bool {
 	if l.profile.Bundles || len(l.sent) == 0 || waited < 0 {
 		return false
 	}
-	var octets int64 // they may still lie in the bearer's buffer
+	var octets int64 // the unanswered letters may still lie in the bearer's buffer
 	for _, t := range l.sent {
 		octets += int64(len(t.data))
 	}
