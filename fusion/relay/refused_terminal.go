@@ -45,8 +45,8 @@ func (r *Relay) HearRefused(data []byte) {
 	}
 }
 
-// HearCarried is HearRefused for a terminal's file that was refused, and counts the calls that sound. They need no
-// known key: somebody has brought the file here, and a site above forgets the key of a revoked terminal.
+// HearCarried is HearRefused for the bundles of a terminal's file that was refused. It counts the calls that it sounds.
+// They need no known key: somebody has brought the file here, and a site above forgets a revoked terminal's key.
 func (r *Relay) HearCarried(from fusion.Site, bundles [][]byte) (calls int) {
 	for _, data := range bundles {
 		o, name := r.terminalsOp(data)
@@ -54,7 +54,7 @@ func (r *Relay) HearCarried(from fusion.Site, bundles [][]byte) (calls int) {
 			continue
 		}
 		c := callOf(o)
-		if name == "" { // it mustn't join the alert of the terminal that has this number now
+		if name == "" { // an unverified call mustn't join the alert of the terminal that holds this number
 			c.Unit, c.Device, name = 0, "file of "+c.Device, c.Unit.String()
 		}
 		if r.hear(o, c, name) {
@@ -77,7 +77,7 @@ func (r *Relay) terminalsOp(data []byte) (_ *op.Op, name string) {
 	return o, cmp.Or(terminal.Name, o.Origin.Unit().String())
 }
 
-// hear sounds a terminal's call unless the record has it, and reports whether it does.
+// hear passes a terminal's call to Config.Help, unless the record has it already. It reports whether Help took it.
 func (r *Relay) hear(o *op.Op, c help.Call, name string) bool {
 	c.Claims = "野外终端 " + name // "field terminal"
 	_, came := state.Find(r.cfg.Record, (*state.View).Message, o.ID)

@@ -81,8 +81,8 @@ type Config struct {
 	// Elsewhere lists the sites that other nodes of this site have fast links to. It is nil if there are no
 	// other nodes.
 	Elsewhere func() []fusion.Site
-	// Fetched lists the sites whose contents another node of this site fetches, so that each comes only once.
-	// It is nil if there are no other nodes.
+	// Fetched lists sites, not contents: another node of this site fetches their contents, so that each comes only
+	// once. It is nil if there are no other nodes.
 	Fetched func() []fusion.Site
 	// Pass gets each message about a content that this node can't use. It sends the message to the site's
 	// other nodes, which call Passed. It must not block. It is nil if there are no other nodes.

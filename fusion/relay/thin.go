@@ -34,7 +34,8 @@ type stationLink interface {
 	Hearing() bearer.Hearing
 }
 
-// UpThin takes over a thin link, like Up. Its other end may be any member of the tree.
+// UpThin takes over a thin link, like Up. Its other end may be any member of the tree. A member that isn't enrolled
+// here is first "met": a command adds it to the record as a peer, with its keys.
 func (r *Relay) UpThin(l ThinLink) {
 	meeting := state.Meeting{Site: l.Neighbour()}
 	if due, _ := r.meetingDue(meeting); !due {
@@ -48,7 +49,7 @@ func (r *Relay) UpThin(l ThinLink) {
 		return
 	}
 	r.running.Go(func() { // the device's other links mustn't wait for the record
-		_ = r.meet(r.ctx, meeting) // upThin then finds no keys, and the device offers the link again
+		_ = r.meet(r.ctx, meeting) // if this fails, upThin finds no keys, and the device offers the link again
 		r.upThin(l)
 	})
 }

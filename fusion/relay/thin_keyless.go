@@ -9,7 +9,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
-// keylessFor is longer than a device waits before it offers a closed link again.
+// keylessFor is how long a site stays listed. It is longer than a device waits before it offers a closed link again.
 const keylessFor = 2 * time.Minute
 
 // keyless remembers the sites whose thin links were closed for lack of keys.

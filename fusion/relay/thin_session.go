@@ -28,7 +28,7 @@ type thinSession struct {
 
 	keyOut, keyIn compact.Key
 	echoed        []uint64 // the nonces of the last probes that were answered
-	clockNotes    []string // the last ones that have come
+	clockNotes    []string // the last clock notes that have arrived
 }
 
 type thinChannel struct {
@@ -88,7 +88,7 @@ func (s *thinSession) step(ctx context.Context) time.Duration {
 	return wait
 }
 
-// fill takes frames for as long as the queue answers a report of room with one.
+// fill reports room to the queue and takes the frame that it sends in answer, until the queue sends none.
 func (s *thinSession) fill() (took bool) {
 	for s.end.ReportRoom() && len(s.open.toSend) > 0 {
 		s.enqueue(<-s.open.toSend)
@@ -97,6 +97,7 @@ func (s *thinSession) fill() (took bool) {
 	return took
 }
 
+// transmit takes back an overtaken packet, or gives the device the next one. It returns how long the channel can wait.
 func (s *thinSession) transmit(ctx context.Context, c *thinChannel) time.Duration {
 	now := time.Now()
 	if c.Overtaken() {
@@ -132,7 +133,7 @@ func (s *thinSession) handleResult(c *thinChannel, err error) {
 		c.Sent()
 		return
 	}
-	if !c.Overtaken() {
+	if !c.Overtaken() { // otherwise transmit cancelled the packet, and the device hasn't failed
 		c.pausedUntil = time.Now().Add(refusalPause)
 		s.relay.linkFailed(s.open, err)
 	}

@@ -12,7 +12,7 @@ const (
 	urgentPatience = 1500 * time.Millisecond // plus urgentTries round trips
 	urgentTries    = 3
 	watchStep      = 50 * time.Millisecond
-	// For each moment that this machine was too busy to look, the wait grows by so many. The answer may lie
+	// The wait grows by busyFactor times the time in which this machine was too busy to look, since the answer may lie
 	// unread in the socket.
 	busyFactor  = 3
 	maxBusyWait = 10 * time.Second
@@ -59,7 +59,8 @@ func (r *Relay) watched(c *openLink, l wideLink) wideLink {
 	}}
 }
 
-// watchAnswers marks a link as mute from when its progress is overdue until it comes.
+// watchAnswers waits until a link's bearer gets a new acknowledgement. While that is overdue, it marks the link as
+// mute, so that the queues prefer other links.
 func watchAnswers(l answeringLink, before uint64, setMute func(bool)) {
 	var waited, busy time.Duration
 	for mute := false; ; {

@@ -7,11 +7,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/compact/post"
 )
 
-// Channel is one kind of packet on a link. The device has at most one of its packets at a time.
+// Channel cuts frames into packets of one format and joins received ones: see End.Pair and End.Net. The device, such as
+// a Beidou card or a modem, has at most one of its packets at a time.
 type Channel struct {
 	end      *End
 	parts    fragmenter
-	post     *post.Machine // the same, unless the path keeps the order
+	post     *post.Machine // parts, if that is a post.Machine; nil on a path that keeps the order
 	atDevice *Packet
 	dropping []uint64 // transfers in that packet which need not go on
 }
@@ -64,8 +65,9 @@ func (c *Channel) release() {
 	}
 }
 
+// drop abandons a frame. If the device has a packet with a piece of it, that waits until the packet is released.
 func (c *Channel) drop(number uint64) {
-	_, isTransfer := c.end.transfers[number] // a note's number is used again at once
+	_, isTransfer := c.end.transfers[number] // End.SendNote reuses its number at once, so a note can't wait
 	if isTransfer && c.atDevice != nil && c.post != nil && c.post.InLastPacket(number) {
 		c.dropping = append(c.dropping, number)
 	} else if c.parts.Drop(number) {
@@ -82,7 +84,7 @@ func (c *Channel) reportDone() {
 // Receive returns the frames that a packet completes.
 func (c *Channel) Receive(now time.Time, packet []byte) [][]byte {
 	frames := c.parts.Receive(now, packet)
-	if c.post == nil { // there the other end reports what has arrived
+	if c.post == nil { // on an ordered path, a frame is done when the other end reports its arrival
 		c.reportDone()
 	}
 	return frames

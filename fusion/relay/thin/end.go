@@ -14,7 +14,7 @@ import (
 type Config struct {
 	Link      queue.LinkID
 	Profile   bearer.Profile
-	NetPacket int    // see transports.StationLink; 0: the link is none
+	NetPacket int    // see transports.StationLink; 0: the link isn't on a radio net
 	Caller    bool   // true at exactly one end
 	Epoch     uint32 // tells this End from earlier ones; not 0
 	Codec     *queue.Thin
@@ -36,13 +36,13 @@ type transfer struct {
 
 // End is one end of a thin link. Not safe for concurrent use.
 type End struct {
-	Pair *Channel // every release understands it
-	Net  *Channel // of a radio net; nil: none
+	Pair *Channel // for packets between the two ends, which every release understands
+	Net  *Channel // for packets of a radio net that several stations share; nil: none
 
 	cfg          Config
-	sending      *Channel // has got the latest frame
+	sending      *Channel // the channel that got the latest frame
 	transfers    map[uint64]transfer
-	received     uint64 // frames
+	received     uint64 // counts the frames that have arrived
 	reportedFull int    // the number of full levels that the queue was last told
 }
 
@@ -65,7 +65,8 @@ func (e *End) postChannel(cfg post.Config) *Channel {
 	return &Channel{end: e, parts: m, post: m}
 }
 
-// ReportRoom tells the queue which levels have room. It returns false if the queue knows already.
+// ReportRoom tells the queue which levels have room. A full channel still takes frames that are more urgent than all
+// that it holds. ReportRoom returns false if the queue knows already.
 func (e *End) ReportRoom() bool {
 	octets, mostUrgent := 0, fusion.Routine+1
 	for _, t := range e.transfers {
@@ -114,7 +115,7 @@ func (e *End) send(now time.Time, x queue.Send) (err error) {
 	return err
 }
 
-// choose follows the neighbour's upgrade.
+// choose selects the channel for the next frame: Net if there is one, once the neighbour's release understands it.
 func (e *End) choose() *Channel {
 	if e.sending = e.Pair; e.Net != nil && e.cfg.Codec.ReadsSigned() {
 		e.sending = e.Net

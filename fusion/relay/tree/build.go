@@ -7,7 +7,10 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
-// Built is a tree with what only its construction shows.
+// A roll is a site's signed list of its children, their keys and its revocations. Rolls can disagree, for example when
+// a site has moved or was stolen. This file decides which of them count. See "Trust" in DESIGN.md.
+
+// Built is a Tree together with the keys and the revocations that Build has accepted.
 type Built struct {
 	Tree
 	Revoked []Revocation
@@ -49,18 +52,19 @@ func Build(root Identity, rolls Rolls, before Table) Built {
 	b.keys = make([]Key, fusion.MaxSite+1)
 	for {
 		b.descend(root)
+		// Descend again if a site was left to a parent that isn't in the tree, or if a revocation has removed a site.
 		if absent := b.absentParents().Minus(b.absent); !absent.Empty() {
 			b.absent = b.absent.Or(absent)
 		} else if b.revokeNext() {
-			b.absent = b.absent.Minus(b.Listed) // a revocation may give such a number to the roll that we have
+			b.absent = b.absent.Minus(b.Listed) // the revocation may give a listed number back to the key of its roll
 		} else {
 			return b.Built
 		}
 	}
 }
 
-// absentParents returns the awaited parents that aren't in the tree. That includes a server whose number has a new
-// key: we keep its roll for as long as the new server is a leaf.
+// absentParents returns the awaited parents that aren't in the tree. That includes a parent whose number has gone to a
+// server with another key: the old roll stays stored for as long as the new server is a leaf.
 func (b *builder) absentParents() Set {
 	absent := b.awaited.Minus(b.Listed)
 	for s := range b.awaited.All() {
@@ -133,8 +137,8 @@ func (b *builder) place(e Entry, parent fusion.Site) {
 	}
 }
 
-// belongsElsewhere reports whether another parent has a better right to a number: the one that the site itself names,
-// or else the one that had it so far.
+// belongsElsewhere reports whether another parent has a better right to a child's number: the parent that the child
+// itself names, or else its former one. It notes that parent as awaited, and the number as contested if keys differ.
 func (b *builder) belongsElsewhere(e Entry, claimant fusion.Site) bool {
 	holder, held := claimant, e
 	if former := b.before.Get(e.Site); former != claimant && b.rolls[former] != nil && !b.absent.Has(former) {
@@ -174,6 +178,7 @@ func (b *builder) revokeNext() bool {
 	return false
 }
 
+// mayRevoke allows a site to revoke one below it, or one that once signed its consent to be that site's child.
 func (b *builder) mayRevoke(by Identity, x Revocation) bool {
 	if !b.Certifies(x.Identity) || b.Within(by.Site, x.Site) { // a former child may have become a superior
 		return false

@@ -2,6 +2,9 @@ package tree
 
 import "github.com/guantong-net/guantong/fusion"
 
+// The graph weighs the links between members by their statements (Links). A link is "extra" if it doesn't join a parent
+// and its child. It is "carried" if somebody brings files along it on a USB stick.
+
 // The costs of links. Each is above any likely sum of the cheaper ones.
 const (
 	treeCost    = 1
@@ -50,8 +53,8 @@ func newGraph(t *Tree, self fusion.Site, links map[fusion.Site]*Links, oneEnd bo
 
 func (g graph) inTree(a, b fusion.Site) bool { return g.Parents.Get(a) == b || g.Parents.Get(b) == a }
 
-// edge weighs a link by the worse of what its ends say, or one site could draw others' letters to itself. Of our
-// own links we know best.
+// edge weighs a link by the worse of what its two ends state, so that no site can draw others' letters to itself. For
+// our own links, our statement alone counts.
 func (g graph) edge(from, to fusion.Site) edge {
 	near, far := g.costSaidBy(from, to), g.costSaidBy(to, from)
 	switch l := g.links[from]; {
@@ -63,7 +66,8 @@ func (g graph) edge(from, to fusion.Site) edge {
 	return edge{cost: max(near, far)}
 }
 
-// slowEdge takes the near end's word, since the far end's statements don't cross such a link.
+// slowEdge weighs a link that isn't fast by l, its near end's statement, since the far end's statements don't cross it.
+// agreed says that the far end has stated the link too.
 func (g graph) slowEdge(l *Links, from, to fusion.Site, agreed bool) edge {
 	extra, heard := !g.inTree(from, to), l.Thin.Has(to)
 	e := edge{cost: thinCost, untried: !heard, oneEnded: extra && !(heard && agreed)}
@@ -97,8 +101,8 @@ func (g graph) costSaidBy(s, other fusion.Site) int {
 	return downCost
 }
 
-// turnsBack reports whether a step leaves the tree's own way from us. Beyond a detour such a step leads to the
-// sites that we had to go round.
+// turnsBack reports whether a step differs from the tree's steps away from us: it leads back towards us, or along an
+// extra link. After a detour, such a step leads to the sites that we had to go round.
 func (g graph) turnsBack(from, to fusion.Site) bool {
 	if g.Parents.Get(from) == to {
 		return !g.Within(g.self, from)

@@ -11,9 +11,9 @@ type Link struct {
 	Relays     bool // see Links.Relays
 }
 
-// Sum judges each neighbour by its best link.
+// Sum sums up a site's links for its statement. Each neighbour is judged by its best link.
 func Sum(all []Link) (links Links) {
-	var hopeful Set
+	var hopeful Set // neighbours with a thin link on which no answer has come lately, but none is overdue
 	for _, l := range all {
 		switch {
 		case l.Unanswered && l.Thin:

@@ -34,7 +34,8 @@ func FindAllRoutes(t *Tree, self fusion.Site, links map[fusion.Site]*Links) Rout
 	return newGraph(t, self, links, true).search()
 }
 
-// search is Dijkstra's.
+// search runs Dijkstra's algorithm. It follows a link of the tree even if that is down, so that letters wait next to
+// it.
 func (g graph) search() (r Routes) {
 	if !g.Members.Has(g.self) {
 		return r

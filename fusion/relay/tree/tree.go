@@ -41,7 +41,7 @@ func (t *Tree) Subtree(top fusion.Site, among Set) (sites Set) {
 	return sites
 }
 
-// LevelsBelow returns the members below a site, as many whole levels as have at most so many sites together.
+// LevelsBelow returns the members below top, level by level. It stops before a level that would exceed most sites.
 func (t *Tree) LevelsBelow(top fusion.Site, most int) (sites Set) {
 	for level := SetOf(top); !level.Empty(); sites = sites.Or(level) {
 		above := level
@@ -85,8 +85,8 @@ func (rs Rolls) of(id Identity) *Roll {
 	return &Roll{}
 }
 
-// Climb returns the highest site above a start to which children and parents agree, and the parent that this site
-// names in vain. If the sites form a ring, it stays at the start.
+// Climb goes up from start for as long as each site's parent lists it as a child. It returns the highest site, and the
+// parent that this site names, if any, but isn't listed by. If the sites form a ring, it stays at start.
 func (rs Rolls) Climb(start Identity) (root, next Identity) {
 	root = start
 	for range MaxDepth + 1 {
