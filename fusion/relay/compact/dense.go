@@ -31,8 +31,8 @@ func PayloadID(origin fusion.Site, payload []byte) fusion.ID {
 	return fusion.ID(sum[:len(fusion.ID{})])
 }
 
-// denseFields reads or writes the rest. Number and time are whole, so neither gaps nor wrong clocks matter. A zero
-// ID stands for the PayloadID.
+// denseFields reads or writes the fields that denseTail lacks, and returns the context for coding that tail. The op's
+// number and time are sent in full, so neither gaps nor wrong clocks matter. A zero ID stands for the PayloadID.
 func (p *opCodec) denseFields() dense.Context {
 	p.Number(&p.seq)
 	at, hlcOffset := uint64(p.op.At), p.op.HLC-uint64(clock.At(p.op.At))
@@ -48,7 +48,7 @@ func (p *opCodec) denseFields() dense.Context {
 		Bases: [2]uint64{uint64(fusion.NewNumber(p.From.Home(), 0)), uint64(fusion.NewNumber(p.To.Home(), 0))}}
 }
 
-// packDense adds an op to the bits, and returns them with its texts.
+// packDense writes an op to packer, and returns all of packer's octets followed by the op's compressed texts.
 func packDense(ctx *Context, coder Coder, packer *bits.Packer, o *op.Op) ([]byte, error) {
 	p := opCodec{Context: ctx, Packer: packer, op: *o, seq: o.SequenceAt(ctx.To)}
 	if o.ID == PayloadID(o.Origin, o.Payload) {

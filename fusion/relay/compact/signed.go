@@ -14,7 +14,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// signedHead begins a signed frame. It has a precedence that no other frame has.
+// signedHead begins a signed frame. Its precedence bits hold 7, which is invalid in any other frame.
 const signedHead = byte(ruleDense)<<ruleShift | levelMask<<levelShift
 
 // Signed is a letter that keeps its author's signature on a thin link. So it convinces every site that hears it, and
@@ -27,7 +27,7 @@ type Signed struct {
 // IsSigned reports whether a frame is for ReadSigned.
 func IsSigned(frame []byte) bool { return len(frame) > 0 && frame[0] == signedHead }
 
-// Frame shortens the letter.
+// Frame returns the letter's signed frame. It fails with ErrTooLarge unless ReadSigned restores the letter exactly.
 func (s Signed) Frame(coder Coder) ([]byte, error) {
 	l, content, err := op.Read(s.Letter)
 	if err != nil {
@@ -82,10 +82,11 @@ func readSignedOp(p *bits.Packer, coder Coder) ([]byte, error) {
 	return command.Marshal(o)
 }
 
-// addressFields reads or writes what the two ends of a pair would know, and the op's further receivers.
+// addressFields reads or writes an op's origin, incarnation, precedence and audience. Other frames take these from the
+// Context or the first octet, but any site may read a signed frame. It returns the Context for the first receiver.
 func addressFields(p *bits.Packer, o *op.Op) *Context {
 	siteField(p, &o.Origin)
-	setUps, random := o.Incarnation>>32, uint32(o.Incarnation)
+	setUps, random := o.Incarnation>>32, uint32(o.Incarnation) // a small counter, and 32 random bits
 	p.Number(&setUps)
 	bits.Field(p, &random, 32)
 	bits.Field(p, &o.Precedence, 3)
@@ -97,7 +98,7 @@ func addressFields(p *bits.Packer, o *op.Op) *Context {
 	var last op.Sequence
 	for i := range o.Audience {
 		x := &o.Audience[i]
-		gap := x.Site - last.Site - 1
+		gap := x.Site - last.Site - 1 // the audience is sorted, so the gaps are small numbers
 		siteField(p, &gap)
 		x.Site = last.Site + gap + 1
 		if last.Site = x.Site; i == 0 {

@@ -105,7 +105,7 @@ func (c *code) kind(k kind) kind {
 
 func (c *code) index(i int) int { return int(c.bits(uint64(i), mathbits.Len(uint(len(c.known)-1)))) }
 
-// length refuses more elements than the code has bits.
+// length codes a count of elements. A reader refuses a count above the input's bits, which could exhaust the memory.
 func (c *code) length(n int) int {
 	v := c.number(uint64(n))
 	if c.Bad = c.Bad || (c.Reading && v > 8*uint64(len(c.Data))); c.Bad {
@@ -123,7 +123,7 @@ func (c *code) octets(b []byte) []byte {
 	return out
 }
 
-// learn keeps a value that is cheaper to name than to repeat.
+// learn adds a value to the known ones, if its index is shorter than the value. Reader and writer learn alike.
 func (c *code) learn(k kind, v any) {
 	n, _ := v.(uint64)
 	worthIt := k == textKind || k == bytesKind || k == hexKind || n > 255

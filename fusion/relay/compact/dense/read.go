@@ -12,9 +12,9 @@ import (
 
 type reader struct {
 	code
-	lines []string // of all texts; nil in the first pass
-	line  int
-	size  int // at most that of the values so far, in octets
+	lines []string // the lines of all texts; nil in the first pass, which only counts them
+	line  int      // how many lines the texts so far have
+	size  int      // a lower bound of the decoded size so far, in octets
 }
 
 // Read returns the CBOR value with which p ends. It takes two passes, since the texts come last.
@@ -49,7 +49,7 @@ func (r *reader) value(depth int) any {
 		return nil
 	}
 	v := r.valueOf(k, depth+1)
-	// A few bits can name a long value again and again.
+	// Count the size of texts and bytes too, since a few bits can repeat a long known value.
 	if s, is := v.(string); is {
 		r.size += len(s)
 	} else if b, is := v.([]byte); is && k != nestedKind {

@@ -100,6 +100,7 @@ func (w *writer) choose(v any, depth int) (kind, func()) {
 	return rawKind, nil
 }
 
+// chooseNumber writes a number as its distance from Context.At (in ms or seconds) or from a base, if it is near one.
 func (w *writer) chooseNumber(v uint64) (kind, func()) {
 	near := func(d, limit int64) bool { return v > nearMillis/1000 && -limit < d && d < limit }
 	if d := int64(v) - w.At; near(d, nearMillis) {
@@ -116,7 +117,8 @@ func (w *writer) chooseNumber(v uint64) (kind, func()) {
 	return numberKind, func() { w.number(v) }
 }
 
-// chooseDecimal relies on a single division, which gives the same result on every processor.
+// chooseDecimal writes 28.4515 as the digits 284515 with 4 places, if that restores the value exactly. Restoring takes
+// a single division, which gives the same result on every processor.
 func (w *writer) chooseDecimal(v float64) (kind, func()) {
 	for places := range decimalPlaces {
 		digits := math.Round(v * math.Pow10(places))

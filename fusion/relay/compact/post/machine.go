@@ -131,8 +131,8 @@ func (m *Machine) admit(o *outgoing) error {
 	return nil
 }
 
-// Full reports whether the next packet is full without a further frame. Frames that wait here can't be replaced or
-// overtaken at their level, so the caller keeps the others.
+// Full reports whether the waiting frames fill the next packet. The caller then holds further frames back, because once
+// a frame waits here, no frame of its level can replace or overtake it.
 func (m *Machine) Full() bool {
 	octets := 0
 	for _, o := range m.waiting {
@@ -180,6 +180,7 @@ func (m *Machine) Next(now time.Time) (packet []byte, level fusion.Precedence) {
 		return m.nextNack(now), fusion.Immediate
 	}
 	o := m.waiting[0]
+	// A packet for all stations goes alone, since the other frames are for one station.
 	if packet = m.take(o, 0); !IsForAll(packet) {
 		packet = m.fillPacket(now, packet)
 	}
@@ -198,7 +199,7 @@ func (m *Machine) fillPacket(now time.Time, first []byte) []byte {
 	}
 	for _, o := range slices.Clone(m.waiting) {
 		last := len(o.unsent) - 1
-		followsSoon := last == 0 || o == m.waiting[0] // or the receiver would ask for the rest in vain
+		followsSoon := last == 0 || o == m.waiting[0] // else an early last piece would only cause nacks
 		if p := o.packets[o.unsent[last]]; followsSoon && !IsForAll(p) && sizeWithPrefix(p) <= room {
 			add(m.take(o, last))
 		}

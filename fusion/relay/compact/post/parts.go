@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// Part is one station's packet in a transmission to all. Two stations with the same address both get it, and its
-// tag fits only one.
+// Part is one station's packet in a transmission to all stations. If two stations have the same address, both get the
+// packet, but its authentication tag is valid at only one.
 type Part struct {
 	To     uint16
 	Packet []byte
@@ -30,7 +30,7 @@ func JoinParts(parts []Part, size int) (packet []byte, others []int) {
 	return packet, others[1:]
 }
 
-// OwnParts returns a station's packets from one of JoinParts. Any other packet is the station's as it is.
+// OwnParts returns the packets for the station self from a packet of JoinParts. It returns any other packet as it is.
 func OwnParts(packet []byte, self uint16) (own [][]byte) {
 	if len(packet) == 0 || packet[0] != kindParts {
 		return [][]byte{packet}

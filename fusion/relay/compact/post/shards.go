@@ -8,8 +8,9 @@ import (
 	"github.com/klauspost/reedsolomon"
 )
 
-// Many receivers lose different packets, and their requests would fill the link. So a frame for all goes in
-// Reed-Solomon shards, and any sufficient number of them gives it. A shard has the header of a piece.
+// A frame for all stations is split into n Reed-Solomon shards plus some spare ones, and any n of them restore it.
+// Nobody requests missing shards: each receiver loses different ones, and the requests would fill the link. A shard has
+// the same header as a piece (packet.go).
 
 const (
 	maxShards = 128  // without the spare ones
@@ -22,8 +23,9 @@ func spareShards(n int) int { return 1 + (n+2)/4 }
 // IsForAll reports whether a packet of Next belongs to a frame of SendToAll.
 func IsForAll(packet []byte) bool { return len(packet) > 0 && packet[0] == kindShard }
 
-// Standing orders a card's packets of one level, the lowest first. A packet for all serves the most stations. A frame
-// for all that has begun goes on up to its first spare shard, since two frames in turn would both come late.
+// Standing ranks the packets of one precedence that wait for a Beidou card; the lowest goes first. Rank 0 continues a
+// frame for all, up to its first spare shard, since two interleaved frames would both come late. Rank 1 is any other
+// shard, which serves many stations, and rank 2 a packet for one station.
 func Standing(packet []byte) int {
 	switch {
 	case !IsForAll(packet) || len(packet) < pieceHeaderSize:
