@@ -11,6 +11,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
+// This file exports letters to a file and imports them from one, for sites without a link: somebody carries the file on
+// a USB stick, or it crosses a one-way gateway. A letter is a signed op, void or acknowledgement.
+
 // Selection filters an export. Each method reports whether to include an item.
 type Selection interface {
 	Letter(x queue.Letter) bool // x.Mark is its version: a higher one replaces a lower one
@@ -158,7 +161,8 @@ func (r *Relay) importSome(ctx context.Context, from fusion.Site, bundles [][]by
 		stuck := len(taking.Letters) == missing && !slices.ContainsFunc(taking.Letters, func(l state.RelayLetter) bool {
 			return l.Dest == r.cfg.Self
 		})
-		// A letter for another site may be outdated here, or gone on already. Its author still has it.
+		// Stop also if the last try changed nothing, and only letters for other sites are left. Those may be outdated
+		// here, or passed on already, and their authors still have them.
 		if missing = len(taking.Letters); missing == 0 || stuck {
 			out.Taken += max(taken-missing, 0)
 			r.mu.Lock()

@@ -220,6 +220,7 @@ func (b *contentImport) store(from fusion.Site, c contentPayload) (progressed bo
 		return false, nil
 	}
 	name := nameOf(c.Hash)
+	// Store only contents that the record waits for, so that a file can't fill the disk with others.
 	if x, found, err := b.relay.awaitedContent(name); err != nil || !found || x.Size != c.Size {
 		return false, err
 	}

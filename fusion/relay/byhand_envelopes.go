@@ -13,7 +13,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// Envelopes are letters on a stick that have the same readers.
+// Envelopes are encrypted letters on a USB stick that have the same readers: the sites that can decrypt them. Any other
+// site that gets the stick can pass them on unread.
 type Envelopes struct {
 	Keys    map[fusion.Site][]byte `cbor:"1,keyasint"` // one envelope.Key, wrapped for each reader
 	Letters []SealedLetter         `cbor:"2,keyasint"`
@@ -29,7 +30,7 @@ type SealedLetter struct {
 	Sealed     []byte            `cbor:"6,keyasint"`
 }
 
-// envelopeOctets fill one command. The record stores each envelope several times.
+// envelopeOctets limits the envelopes in one command. It is small, since the record stores each one several times.
 const envelopeOctets = 32 << 10
 
 // TakeEnvelopes imports the letters for this site, and passes the others on unread.
@@ -43,7 +44,7 @@ func (r *Relay) TakeEnvelopes(ctx context.Context, from fusion.Site, e Envelopes
 		return out, err
 	}
 	if upgraded, err := state.Look(r.cfg.Record, (*state.View).Upgraded); !upgraded {
-		out.Left += len(others)
+		out.Left += len(others) // a node of the previous release couldn't apply the command that passes them on
 		return out, err
 	}
 	if err := r.passEnvelopes(ctx, from, Envelopes{e.Keys, others}, &out); err != nil {
@@ -76,6 +77,7 @@ func (r *Relay) openOwn(e Envelopes) (own [][]byte, others []SealedLetter, _ err
 	return own, others, nil
 }
 
+// passEnvelopes makes the record owe each letter to the sites that should get it from us, unless it does already.
 func (r *Relay) passEnvelopes(ctx context.Context, from fusion.Site, e Envelopes, out *Imported) error {
 	var readers tree.Set
 	for s := range e.Keys {
@@ -108,7 +110,8 @@ func (r *Relay) passEnvelopes(ctx context.Context, from fusion.Site, e Envelopes
 	return r.commitEnvelopes(ctx, from, due)
 }
 
-// passesOn reports false after an error, since passing a letter on twice does no harm.
+// passesOn reports whether a letter is already on its way from here to a site. It reports false after an error, since
+// passing a letter on twice does no harm.
 func (r *Relay) passesOn(letter fusion.ID, to fusion.Site) bool {
 	passes, _ := state.Look(r.cfg.Record, func(v *state.View) (bool, error) { return v.PassesOn(letter, to) })
 	return passes

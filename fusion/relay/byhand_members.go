@@ -11,16 +11,19 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
+// This file exchanges files with any member, which is a site of our tree, even if it isn't our neighbour yet.
+
 // maxCatchUp limits the commands that CarryTo waits for. The remaining letters go with the next file.
 const maxCatchUp = 200
 
-// CarryTo says that files are carried to a neighbour or a member of the tree. It returns once the letters that have
-// no better way are owed to that site.
+// CarryTo notes in the record that somebody carries files to a site, so that routes may use that way. It returns once
+// the letters that have no better way are owed to that site.
 func (r *Relay) CarryTo(ctx context.Context, to fusion.Site) error {
 	return r.prepareFile(ctx, state.Meeting{Site: to, Carried: true})
 }
 
-// PrepareStick is CarryTo for a stick that is written next.
+// PrepareStick is CarryTo just before a USB stick is written. Alerts that nobody has taken then go up the tree at once,
+// since the next stick may be hours away.
 func (r *Relay) PrepareStick(ctx context.Context, to fusion.Site) error {
 	return r.prepareFile(ctx, state.Meeting{Site: to, Carried: true, Stick: true})
 }
@@ -32,6 +35,7 @@ func (r *Relay) prepareFile(ctx context.Context, meeting state.Meeting) (err err
 	for level := 0; level < tree.MaxDepth && err == nil; level++ { // alerts climb a level at a time
 		err = r.meet(ctx, meeting)
 	}
+	// One command may write only so much. Unblocked says that work is left, and an empty RelayTake continues it.
 	for range maxCatchUp {
 		if left, _ := state.Look(r.cfg.Record, (*state.View).Unblocked); !left || err != nil {
 			break
@@ -41,7 +45,7 @@ func (r *Relay) prepareFile(ctx context.Context, meeting state.Meeting) (err err
 	return err
 }
 
-// OwedTo lists what a site is owed, for a stick.
+// OwedTo lists the letters that a site is owed, each with its size and the sites that may read it on a stick.
 func (r *Relay) OwedTo(ctx context.Context, to fusion.Site, who queue.Readership) (list []queue.StickLetter, _ error) {
 	owed, err := r.owed(to)
 	for _, x := range owed {
@@ -59,7 +63,7 @@ func (r *Relay) OwedTo(ctx context.Context, to fusion.Site, who queue.Readership
 	return list, err
 }
 
-// ForMembers lists the neighbours whose letters a stick for some sites offers to any member.
+// ForMembers lists the neighbours whose letters also go on a stick for these sites, for any member to pass on.
 func (r *Relay) ForMembers(sites tree.Set) (tree.Set, error) {
 	if err := r.sync(); err != nil {
 		return tree.Set{}, err

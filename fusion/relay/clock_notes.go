@@ -75,7 +75,8 @@ func (s *thinSession) queueClockNote(n thinClockNote) {
 	}
 }
 
-// takeClockNote handles a frame if it is a note about clocks. A replayed one costs no air time.
+// takeClockNote handles a frame if it is a note about clocks, and reports whether it is. A note that has come before is
+// ignored, so that replaying it can't make us spend air time on answers.
 func (s *thinSession) takeClockNote(frame []byte) bool {
 	data, ok := compact.OpenClockNote(s.keyIn, frame)
 	if ok && len(data) <= maxClockNote && !slices.Contains(s.clockNotes, string(data)) {
@@ -85,7 +86,7 @@ func (s *thinSession) takeClockNote(frame []byte) bool {
 	return ok
 }
 
-// noteDate takes the time of an op that has arrived.
+// noteDate notes whether an op that has arrived is dated far from our time, which is a reason to compare clocks.
 func (s *thinSession) noteDate(at time.Time) {
 	s.open.probes.oddDate.Store(s.relay.cfg.Now().Sub(at).Abs() > oddDate)
 }

@@ -13,16 +13,16 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/queue"
 )
 
-// How often a neighbour is asked for the time. A thin link is asked only for a reason.
+// How often a neighbour is asked for the time. Air time on a thin link is scarce, so there we ask only for a reason.
 const (
 	askEvery       = 10 * time.Minute
 	thinAskPause   = 5 * time.Minute  // at least
 	thinAskWrong   = 20 * time.Minute // while the clocks differ
-	thinAskOddDate = 6 * time.Hour
+	thinAskOddDate = 6 * time.Hour    // at least, when ops arrive that are dated far from our time
 )
 
 const (
-	exactTrip   = 6 * time.Second  // an answer that is faster has taken about half the trip
+	exactTrip   = 6 * time.Second  // up to this round trip, an answer's delay is taken to be half of it
 	longestTrip = 30 * time.Minute // a later answer is ignored
 )
 
@@ -35,11 +35,12 @@ type clockPath struct {
 type clockExchange struct {
 	askedAt        time.Time
 	open           map[uint64]time.Time // questions, by nonce
-	next           clockNote
-	stale, differs bool
+	next           clockNote            // the next question; its flags are kept until it is sent
+	stale, differs bool                 // the last answer is out of date; it differed from our time
 }
 
-// clockComparer compares clocks with the neighbours, on links of every kind.
+// clockComparer asks the neighbours for their time, and answers their questions, on links of every kind. It gives the
+// answers to Config.Clocks, which judges whose clock is wrong.
 type clockComparer struct {
 	*Relay
 	exchanges map[clockPath]*clockExchange
@@ -60,27 +61,28 @@ func (r *Relay) compareClocks(ctx context.Context) {
 		case <-ticker.Next():
 			expected := wall.Add(time.Since(ticked))
 			wall, ticked = r.cfg.Now().Round(0), time.Now()
-			c.ask(wall.Sub(expected).Abs() > exactTrip)
+			c.ask(wall.Sub(expected).Abs() > exactTrip) // true if our clock was set since the last tick
 		}
 	}
 }
 
-// ask sends the questions that are due.
+// ask sends the questions that are due, and tells Config.Clocks of sites to which no path is left. jumped says that our
+// clock was just set.
 func (c *clockComparer) ask(jumped bool) {
 	paths := slices.DeleteFunc(c.Paths(), func(p Path) bool { return p.Site.Terminal() || !(p.Thin || p.Heard) })
 	wanted, before := c.clocksWanted.Swap(false), c.exchanges
 	c.exchanges = make(map[clockPath]*clockExchange, len(paths))
 	for _, p := range paths {
 		if p.Thin && slices.ContainsFunc(paths, func(x Path) bool { return x.Site == p.Site && !x.Bundles && !x.Thin }) {
-			continue
+			continue // a fast link to the same site does the comparison
 		}
 		x := before[clockPath{p.Link, p.Site}]
 		if x == nil {
 			x = &clockExchange{open: make(map[uint64]time.Time)}
 		}
 		c.exchanges[clockPath{p.Link, p.Site}] = x
-		below := c.cfg.Clocks.Rank(p.Site) > 0
-		x.stale = x.stale || (below != x.next.Below && !p.Thin)
+		below := c.cfg.Clocks.Rank(p.Site) > 0                  // this site is below that neighbour
+		x.stale = x.stale || (below != x.next.Below && !p.Thin) // only a site below is told the clocks further up
 		x.next = clockNote{Nonce: rand.Uint64(), Below: below, Upward: x.next.Upward || (wanted && below),
 			Jumped: x.next.Jumped || (jumped && (x.differs || !p.Thin))}
 		if c.due(p, x) {
@@ -106,6 +108,7 @@ func (c *clockComparer) due(p Path, x *clockExchange) bool {
 		(x.differs && since >= thinAskWrong)
 }
 
+// take handles a neighbour's note: an answer to one of our open questions, or a question of its own.
 func (c *clockComparer) take(n arrivedClockNote) {
 	for p, x := range c.exchanges {
 		if p.site != n.site {
@@ -131,6 +134,7 @@ func (c *clockComparer) answer(question arrivedClockNote) {
 	if question.Upward && c.cfg.Clocks.Rank(question.site) <= 0 {
 		c.AskClocksAbove()
 	}
+	// Answer by the link that brought the question. Link 0 means that it came in a bundle, by an unknown link.
 	for _, p := range c.Paths() {
 		if p.Site == question.site && (p.Link == question.link || (question.link == 0 && p.Bundles && !p.Thin)) {
 			c.sendClockNote(p, answer)
@@ -138,11 +142,11 @@ func (c *clockComparer) answer(question arrivedClockNote) {
 	}
 }
 
-// hear gives an answer to the board, and reports whether its time differs from ours.
+// hear gives an answer to Config.Clocks, corrected by its delay, and reports whether its time differs from ours.
 func (c *clockComparer) hear(n arrivedClockNote, trip time.Duration) (differs bool) {
 	reading, delay := *n.Answer, trip/2
 	behind := c.cfg.Now().Sub(time.UnixMilli(reading.Time))
-	if trip > exactTrip { // a slow link must not get a right clock blamed
+	if trip > exactTrip { // the delay is unknown: assume the one that fits best, so that no right clock is blamed
 		delay = min(max(behind, 0), trip)
 	}
 	reading.Time += delay.Milliseconds()

@@ -395,8 +395,8 @@ func (r *Relay) fetchable() (list []queue.Want, unrecorded []string, err error) 
 		h, ok := hashOf(x.Hash)
 		w := queue.Want{Hash: h, Size: x.Size, From: x.From, Precedence: x.Precedence}
 		switch m := r.letters.Machine(); {
-		case !ok || !m.Reaches(x.From, x.Precedence): // no link can bring it
-		case len(candidates) > maxFetched && !m.Brings(w): // unavailable now: make room for other contents
+		case !ok || !m.Reaches(x.From, x.Precedence): // no link can carry contents of its owner
+		case len(candidates) > maxFetched && !m.Brings(w): // a neighbour said "later": make room for others
 			r.fetch.retryAt[h] = r.cfg.Now().Add(fetchRetryAfter)
 		default:
 			list = append(list, w)

@@ -5,6 +5,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/queue"
 )
 
+// The line is the queue of letters that wait for thin links, as a dispatcher sees it.
+
 // These limits keep a LineAnswer within one message between nodes.
 const (
 	maxLineItems = 150
@@ -15,9 +17,9 @@ const (
 
 // LineQuestion asks a node about its thin links. One of its fields is set.
 type LineQuestion struct {
-	Items  bool
-	Stages bool
-	Drafts []queue.Draft
+	Items  bool          // list the waiting letters
+	Stages bool          // say only how far each has come
+	Drafts []queue.Draft // say how these messages would go if they were sent
 }
 
 // LineAnswer answers a LineQuestion.

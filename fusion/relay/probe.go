@@ -30,6 +30,7 @@ type Path struct {
 	Heard          bool // the other end has proved itself on this link
 }
 
+// awaitedProbe is a probe that waits for its answer. A probe tests a link, like a ping.
 type awaitedProbe struct {
 	site     fusion.Site
 	answered chan struct{}
@@ -71,7 +72,7 @@ func (r *Relay) Probe(ctx context.Context, p Path, wait time.Duration) error {
 		return ErrLinkEnded
 	}
 	profile, tries := c.Profile(), 1
-	if profile.Period > 0 || profile.Bundles {
+	if profile.Period > 0 || profile.Bundles { // Beidou cards and links of bundles may lose the probe
 		tries = probeTries
 	}
 	wait = wait/time.Duration(tries) + 2*profile.Delay

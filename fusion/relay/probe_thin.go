@@ -14,7 +14,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/queue"
 )
 
-// The numbers of probes and of notes about clocks at the fragmenter. The Machine counts its transfers from 1.
+// The transfer numbers under which a thin link sends probes and notes about clocks. They are this high so that they
+// never collide with those of letters, which queue.Machine counts from 1.
 const (
 	probeTransfer = 1<<63 + iota
 	echoTransfer
@@ -25,7 +26,7 @@ const (
 // maxEchoed is how many nonces are kept, so that a repeated probe costs no air time.
 const maxEchoed = 1024
 
-// A card can't tell whether its packets arrive. So a thin link between sites is probed after a day without a frame.
+// A Beidou card can't tell whether its packets arrive. So a thin link between sites is probed after a silent day.
 const (
 	idleProbeEvery = 24 * time.Hour
 	idleProbeWait  = 2 * time.Minute // besides the bearer's own time

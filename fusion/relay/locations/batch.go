@@ -20,7 +20,8 @@ const maxAudience = 2 << 10
 // ErrMalformed means that a neighbour has broken the protocol.
 var ErrMalformed = errors.New("a batch of locations is too large or can't be read")
 
-// batch is what crosses a link. A receiver ignores the fields of later releases.
+// batch is the message that brings fixes (locations of units) to a neighbour. Watchers are the sites for which the
+// sender asks for fixes, and an audience is the sites that may show a fix. A receiver ignores unknown fields.
 type batch struct {
 	Watchers  *[]byte   `cbor:"1,keyasint,omitempty"` // a tree.Set; nil: no news
 	Audiences [][]byte  `cbor:"2,keyasint,omitempty"` // each a tree.Set

@@ -11,7 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// When a site joins or returns, its fixes may overtake the statements that name it. Nobody would send them again.
+// When a site joins or returns, its fixes may arrive before the news that it is a member of the tree. Such early fixes
+// can't be verified yet, and nobody would send them again, so they wait here for a while.
 
 const (
 	earlyLife = 5 * time.Minute
@@ -24,7 +25,7 @@ type earlyFix struct {
 	came time.Time
 }
 
-// holdEarly returns the fixes that don't wait.
+// holdEarly keeps back the well-formed fixes whose signer or sender isn't a member yet, and returns the others.
 func (in *Inbox) holdEarly(now time.Time, t *tree.Tree, from fusion.Site, fixes []state.SharedFix) []state.SharedFix {
 	room := maxEarly
 	for _, held := range in.early {
@@ -47,7 +48,7 @@ func (in *Inbox) admitEarly(p *Plan) error {
 		var due []state.SharedFix
 		in.early[from] = slices.DeleteFunc(in.early[from], func(x earlyFix) bool {
 			over := (p.Tree.Members.Has(from) && p.Tree.Members.Has(x.fix.Signer)) || p.now.Sub(x.came) >= earlyLife
-			if !over || len(due) == state.MaxFixes { // letters wait while signatures are checked
+			if !over || len(due) == state.MaxFixes { // a limit, since checking signatures holds up the relay
 				return false
 			}
 			due = append(due, x.fix)

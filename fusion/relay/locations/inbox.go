@@ -17,7 +17,8 @@ const (
 	maxWaiting   = 20_000      // units
 )
 
-// Inbox gathers a node's news until the record has them. Not safe for concurrent use.
+// Inbox gathers the fixes and watches that a node learns of, until the record has them. A watch is a request for the
+// fixes that some sites may show, because somebody there has the map open. Not safe for concurrent use.
 type Inbox struct {
 	self              fusion.Site
 	refused           map[string]uint64
@@ -47,10 +48,12 @@ func (in *Inbox) Watch(now time.Time) {
 	}
 }
 
-// SetLinks notes the neighbours that the record must add to state.FixRoutes.Framed, and take from it.
+// SetLinks notes the neighbours whose links have begun (framed) or ceased (unframed) to carry batches. The next
+// proposal updates state.FixRoutes.Framed with them.
 func (in *Inbox) SetLinks(framed, unframed tree.Set) { in.framed, in.unframed = framed, unframed }
 
-// Review looks for work that changes of the record have made due.
+// Review admits early fixes whose wait is over. It also notes whether the record is putting our own fixes into the feed
+// again (Renewing), since each step of that needs a proposal, even an empty one.
 func (in *Inbox) Review(p *Plan) error {
 	in.renewing = p.Renewing
 	return in.admitEarly(p)

@@ -15,7 +15,7 @@ type Plan struct {
 	now    time.Time
 	self   fusion.Site
 	key    tree.Signer
-	uplink fusion.Site // 0: this site is the highest
+	uplink fusion.Site // the neighbour towards the highest site, which gets every fix; 0: we are that site
 }
 
 // NewPlan reads a Plan from the record.
@@ -48,7 +48,7 @@ func (p *Plan) isExtraLink(neighbour fusion.Site) bool {
 	return p.Tree.Parents.Get(p.self) != neighbour && p.Tree.Parents.Get(neighbour) != p.self
 }
 
-// behind returns those of some sites for which a neighbour may get fixes.
+// behind returns those sites of among that lie behind a neighbour: our route leads through it, or they are its subtree.
 func (p *Plan) behind(neighbour fusion.Site, among tree.Set) (sites tree.Set) {
 	for s := range among.All() {
 		if p.Routes.Next.Get(s) == neighbour || p.Tree.Within(s, neighbour) {
@@ -58,8 +58,8 @@ func (p *Plan) behind(neighbour fusion.Site, among tree.Set) (sites tree.Set) {
 	return sites
 }
 
-// watchersFor returns the sites for which we ask a neighbour. A watch counts only for sites behind its
-// sender, so a map may stand still while sites disagree about routes.
+// watchersFor returns the sites with an open map for which we ask a neighbour for fixes. Only the uplink is asked. A
+// request counts only for sites behind its sender, so a map may stand still while sites disagree about routes.
 func (p *Plan) watchersFor(neighbour fusion.Site) (sites tree.Set) {
 	if neighbour != p.uplink {
 		return sites

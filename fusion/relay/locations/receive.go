@@ -41,7 +41,7 @@ func (in *Inbox) Receive(now time.Time, v *state.View, from fusion.Site, data []
 	return in.admit(now, v, t, from, watchers, in.holdEarly(now, t, from, fixes))
 }
 
-// admit keeps what a member may say.
+// admit keeps the watchers and the valid fixes of a batch, if its sender is a member of the tree. It counts refusals.
 func (in *Inbox) admit(now time.Time, v *state.View, t *tree.Tree, from fusion.Site, watchers *tree.Set,
 	fixes []state.SharedFix) error {
 	key, err := v.MemberKey(t, from)

@@ -16,13 +16,14 @@ const (
 	maxReads   = 2000            // entries or fixes that are read for one batch
 )
 
-// Sender makes the batches for one link. Not safe for concurrent use.
+// Sender makes the batches for one link. It reads the feed, the record's table of each unit's newest fix, and lines up
+// the units to send. Not safe for concurrent use.
 type Sender struct {
 	neighbour       fusion.Site
 	cursor          uint64 // in the feed
 	urgent, routine line
-	isUplink        bool
-	isExtra         bool
+	isUplink        bool     // the neighbour is our way up the tree, and gets every fix
+	isExtra         bool     // it is neither our parent nor our child
 	watchers        tree.Set // the sites for which the neighbour asks
 	asked           tree.Set // the sites for which we have asked it
 	askedAt         time.Time
@@ -91,7 +92,7 @@ func (s *Sender) take(p *Plan, limit int) (fixes []state.SharedFix, _ error) {
 			if !found || !s.needs(p, x) {
 				continue
 			}
-			if x.From == 0 {
+			if x.From == 0 { // our own fix: the record has no key, so it is signed here
 				x.Signature = p.key.Sign(signedText(x))
 			}
 			fixes = append(fixes, x)
@@ -100,17 +101,20 @@ func (s *Sender) take(p *Plan, limit int) (fixes []state.SharedFix, _ error) {
 	return fixes, nil
 }
 
+// needs reports whether the neighbour gets a fix. The uplink gets all that didn't come from it. Others get the fixes
+// that a site behind them may show, if that site has its map open or the unit has an open alert (Urgent).
 func (s *Sender) needs(p *Plan, x state.SharedFix) bool {
 	if s.neighbour == x.From || s.neighbour == x.Fix.Unit.Site() {
 		return false
 	}
 	if s.isExtra && x.Fix.Unit.Site() == p.self && x.Audience.Has(s.neighbour) {
-		return true // we can't see whether the tree's way there carries batches
+		return true // send it directly: we can't see whether batches reach that site along the tree
 	}
 	return s.isUplink || !x.Audience.And(s.watchers).Empty() || (x.Urgent && !p.behind(s.neighbour, x.Audience).Empty())
 }
 
-// dueWatch returns the sites to ask for, or nil if the neighbour knows them.
+// dueWatch returns the sites for which to ask the neighbour for fixes, and notes that as done. It returns nil if they
+// are unchanged and the request needs no renewal yet.
 func (s *Sender) dueWatch(p *Plan) *tree.Set {
 	sites := p.watchersFor(s.neighbour)
 	if sites == s.asked && (sites.Empty() || p.now.Sub(s.askedAt) < renewEvery) {

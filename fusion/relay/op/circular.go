@@ -17,7 +17,7 @@ type Circular struct {
 	To     tree.Set
 }
 
-// CircularBit marks the number that a circular's op has at a destination. It can't be compared with a stream's.
+// CircularBit marks an op's number as that of a circular, since circulars are counted apart from other ops.
 const CircularBit = 1 << 63
 
 // OpFor returns the op as a destination applies it.
@@ -61,6 +61,7 @@ const (
 
 func (p *Parcel) signedText() []byte { return append([]byte("guantong circular/1"), p.Body...) }
 
+// withSignedParcel signs the circular in an op's parcel if it is our own, which an empty Path shows.
 func withSignedParcel(o Op, key Signer) (*Op, error) {
 	var p Parcel
 	err := command.Unmarshal(o.Payload, &p)

@@ -159,7 +159,7 @@ func (o *Op) Ends() int64 {
 	return o.At + int64(o.Lifetime)*1000
 }
 
-// EndsHere is Ends, but counts from came if that is later: the writer's clock may be slow.
+// EndsHere is Ends, but counts from the op's arrival (came) if that is later: the writer's clock may be slow.
 func (o *Op) EndsHere(came int64) int64 {
 	if o.Lifetime == 0 {
 		return 0
@@ -245,7 +245,8 @@ type Ack struct {
 // LastRanges is how many of its last ranges an acknowledgement always names. On a thin link it may skip earlier ones.
 const LastRanges = 5
 
-// Lacks returns those of some numbers that the destination didn't have when it wrote the acknowledgement.
+// Lacks returns those of the numbers that the destination certainly didn't have when it wrote the acknowledgement.
+// Numbers before the last LastRanges ranges are left out, since a thin link may have skipped their ranges.
 func (a *Ack) Lacks(numbers Ranges) Ranges {
 	if n := len(a.Numbers); n > LastRanges {
 		numbers = numbers.Minus(Span(1, a.Numbers[n-LastRanges].Low))

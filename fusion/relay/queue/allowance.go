@@ -21,13 +21,15 @@ const (
 // allowance holds the rate limiters of one sending site.
 type allowance struct{ octets, urgent *rate.Limiter }
 
-// sender has an allowance. A county passes on a whole province's circulars, so each author behind it has its own.
+// sender is the key of an allowance. A county passes on the circulars (ops for many sites) of a whole province, so each
+// author behind that neighbour (via) has an allowance of its own.
 type sender struct{ author, via fusion.Site }
 
-// passedOnFactor makes that allowance larger than what a stolen site can use up by replaying an author's circulars.
+// passedOnFactor enlarges the allowance of such an author, so that a stolen site can't use it up by replaying that
+// author's circulars.
 const passedOnFactor = 3
 
-// passesOn reports whether a parcel has another site's signed circular, and comes from that site's direction.
+// passesOn reports whether o carries a circular that another site (author) has signed, and comes from its direction.
 func (q *Letters) passesOn(o *op.Op, author fusion.Site) bool {
 	var p op.Parcel
 	return author != o.Origin && q.machine.routes.Tree.Next.Get(author) == o.Origin &&

@@ -33,7 +33,7 @@ func (in ownQuorum) apply(m *Machine) {
 
 func (m *Machine) tellQuorum(l *link) {
 	switch {
-	case l.profile.dataOnly() || l.profile.Bundles:
+	case l.profile.dataOnly() || l.profile.Bundles: // these links carry no control frames
 	case m.alone:
 		l.queueControl(&frame{kind: stopFrame, transfer: aloneTransfer})
 	default:
@@ -57,7 +57,8 @@ func (m *Machine) hasMajority(neighbour fusion.Site) bool {
 	})
 }
 
-// updateMinorities marks the links whose answers don't count, because the neighbour's majority must get the letters too.
+// updateMinorities marks each link to a node that is alone while the majority of its site has a link too, or just had
+// one. Answers on such a link don't count, because the majority must get the letters too.
 func (m *Machine) updateMinorities() {
 	for _, l := range m.links {
 		if m.hasMajority(l.neighbour) {
@@ -90,7 +91,8 @@ func (q *Letters) isMinorityAck(x arrival) bool {
 	return isAck && l != nil && l.minority && a.By == l.neighbour
 }
 
-// readQuorum returns the inputs for a provisional record that has begun or ended.
+// readQuorum returns the inputs for the Machine if this node has lost or regained its quorum since the last call. A
+// node that is alone numbers its ops under a provisional incarnation, which is how that shows.
 func (q *Letters) readQuorum(v *state.View) (inputs []Input, _ error) {
 	now, err := v.SendingIncarnation()
 	if !state.IsProvisionalIncarnation(now) {
@@ -99,7 +101,7 @@ func (q *Letters) readQuorum(v *state.View) (inputs []Input, _ error) {
 	if err != nil || now == q.provisional {
 		return nil, err
 	}
-	if q.provisional != 0 { // its ops and acknowledgements are gone, so all streams are read anew
+	if q.provisional != 0 { // the provisional record has ended: drop our letters, and read anew what is owed
 		clear(q.cursors)
 		for k := range q.machine.letters {
 			if k.Author == q.cfg.Self && k.Kind != op.AckLetter {

@@ -23,7 +23,7 @@ const (
 	senderCost = 4   // a letter puts off its sender's next turn by this multiple of its air time
 	helpBurst  = 3   // calls for help of one sender that go before flash, until all are acknowledged
 	callMemory = 24 * time.Hour
-	lead       = 24 * time.Hour // see op.Claim.Leads
+	lead       = 24 * time.Hour // op.Claim.Leads moves a letter's turn this far ahead
 )
 
 // rank is a letter's place on thin links.
@@ -39,6 +39,8 @@ type rank struct {
 
 func (r rank) standing() int { return int(r.precedence) - r.lift }
 
+// newRank chooses a letter's lane. A long call for help or a long routine text takes the next lane, so that short ones
+// can overtake it.
 func newRank(class op.Class, x Letter, turn time.Time) rank {
 	r := rank{class: class, precedence: x.Precedence, lane: lastLane, turn: turn, anyBearer: class == op.Help}
 	switch long := x.Size >= longLetter; {
@@ -46,7 +48,7 @@ func newRank(class op.Class, x Letter, turn time.Time) rank {
 		r.lane, r.precedence = flashLane, fusion.Flash
 	case class == op.Help:
 		r.lane, r.precedence = helpLane, fusion.Flash
-	case x.Kind == op.AckLetter && x.Precedence == fusion.FlashOverride:
+	case x.Kind == op.AckLetter && x.Precedence == fusion.FlashOverride: // it acknowledges a call for help
 		r.lane = helpLane
 	case class == op.Words && !(long && x.Precedence == fusion.Routine):
 		r.lane = min(max(x.Precedence, flashLane), plainLane)
@@ -59,7 +61,7 @@ func (r rank) compare(s rank) int {
 		cmp.Compare(r.standing(), s.standing()), r.turn.Compare(s.turn))
 }
 
-// topic is a subject or a definition on the way to one site.
+// topic is a claim's Subject (one call for help, or one sum) or a definition, on the way to one site.
 type topic struct {
 	dest fusion.Site
 	name string
@@ -89,7 +91,7 @@ func newBudget() budget {
 	return budget{shares: map[shareKey]*share{}, calls: map[topic]*queuedLetter{}, sumsAt: map[topic]time.Time{}}
 }
 
-// trial returns a copy, in which admitting a draft uses up nobody's turn.
+// trial returns a copy for previews, so that ranking a message that isn't sent yet uses up nobody's turn.
 func (b *budget) trial() *budget {
 	c := newBudget()
 	for k, s := range b.shares {
@@ -98,13 +100,15 @@ func (b *budget) trial() *budget {
 	return &c
 }
 
-// admit ranks a letter by its claim. l is a thin link on its way.
+// admit ranks a letter by its claim (what its op asks of thin links), and charges its sender. l is a thin link on its
+// way.
 func (b *budget) admit(e *queuedLetter, l *link, now time.Time) {
 	c, class := e.claim, e.claim.Class
-	if class == op.Help && !b.isNewCall(e) {
+	if class == op.Help && !b.isNewCall(e) { // only the first letter about a call for help goes as help
 		class = op.Words
 	}
-	// The op that needs this definition may have arrived before we kept count, and would never be shown.
+	// A definition (such as a unit's name) normally waits for an op that needs it. If it is older than the link, that
+	// op may have crossed unnoticed and would never be shown, so the definition goes anyway.
 	if class == op.Later && c.Written != 0 && c.Written <= l.since.UnixMilli() {
 		class = op.State
 	}
@@ -113,7 +117,7 @@ func (b *budget) admit(e *queuedLetter, l *link, now time.Time) {
 		letter.Precedence = min(letter.Precedence, fusion.Flash)
 	}
 	e.rank = newRank(class, letter, now)
-	// A flood from one caller mustn't hold up an order or a red warning, so its rest takes turns with those.
+	// One caller mustn't hold up an order or a red warning, so calls after its first few take turns with those.
 	if class == op.Help && c.Sender != 0 && b.shareOf(e).used >= helpBurst {
 		if !c.Chat {
 			letter.Precedence = min(letter.Precedence, fusion.Flash)
@@ -130,6 +134,8 @@ func (b *budget) admit(e *queuedLetter, l *link, now time.Time) {
 	}
 }
 
+// isNewCall reports whether e is the first letter about its call for help, or the first was given up. If so, it notes
+// e.
 func (b *budget) isNewCall(e *queuedLetter) bool {
 	t := topic{e.Dest, e.claim.Subject}
 	if first := b.calls[t]; first != nil && !first.givenUp {
@@ -147,7 +153,8 @@ func (b *budget) shareOf(e *queuedLetter) *share {
 	return b.shares[k]
 }
 
-// take gives out turns like Zhang's VirtualClock.
+// take returns a letter's turn, and puts off the sender's next one by cost, so that a busy sender yields to others.
+// This is Zhang's VirtualClock algorithm.
 func (s *share) take(now time.Time, cost time.Duration) (turn time.Time) {
 	if turn = s.nextTurn; turn.Before(now) {
 		turn = now

@@ -45,6 +45,8 @@ func (q *Letters) letter(k Key) ([]byte, error) {
 	})
 }
 
+// write runs an encoder on the record. NotFound means that the letter is no longer owed, and gives nil without an
+// error.
 func (q *Letters) write(from func(*state.View) ([]byte, error)) ([]byte, error) {
 	data, err := state.Look(q.cfg.Record, from)
 	if fusion.FaultOf(err) == fusion.NotFound && err != nil {

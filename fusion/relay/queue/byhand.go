@@ -16,7 +16,7 @@ import (
 // ByFile stands for the bearer of a letter that came on a stick or through a one-way directory.
 const ByFile = "file"
 
-// noNeighbour has brought such a letter.
+// noNeighbour stands for the neighbour that brought such a letter, since it came by no link.
 const noNeighbour = 0
 
 // Owed lists everything that a destination must get now, from this site or through it: first our
@@ -115,14 +115,16 @@ func (q *Letters) Passable(from fusion.Site, bundles [][]byte) [][]byte {
 	})
 }
 
-// bringsNearer reports whether this site should take a stick's letter for another one.
+// bringsNearer reports whether this site should pass on a letter for dest from a stick that the site from wrote. It
+// should if dest is above either site, or if we have a route there that is no guess and doesn't lead back to from.
 func (q *Letters) bringsNearer(t *tree.Tree, from, dest fusion.Site) bool {
 	routes := &q.machine.routes.Tree
 	isAbove := t.Within(from, dest) || t.Within(q.cfg.Self, dest)
 	return isAbove || (routes.Open.Has(dest) && routes.Next.Get(dest) != from && !routes.Guessed.Has(dest))
 }
 
-// servedBy returns the sites within our reach that a parcel for another site is meant for.
+// servedBy returns the sites that we can reach among those to which dest was to bring a circular (an op for many
+// sites). It is empty for any other bundle.
 func (q *Letters) servedBy(b *bundle.Bundle, dest fusion.Site) tree.Set {
 	var p op.Parcel
 	_, content, err := op.Read(b.Payload())
@@ -133,8 +135,9 @@ func (q *Letters) servedBy(b *bundle.Bundle, dest fusion.Site) tree.Set {
 	return op.BranchOf(p.Branches, dest).And(q.machine.routes.Tree.Reachable)
 }
 
-// ForMembers lists the neighbours whose letters a stick for some sites offers to any member: those sites, the ones
-// above us, and the first on the way to each. A link that seems to be up may have just broken.
+// ForMembers lists the neighbours whose letters also go on a stick for these sites, for any member of the tree to pass
+// on. They are those sites, the sites above us, and the first hop to each. Neighbours with a link are included, since a
+// link that seems to be up may have just broken.
 func (q *Letters) ForMembers(sites tree.Set) (neighbours tree.Set, _ error) {
 	t, err := state.Look(q.cfg.Record, (*state.View).Tree)
 	if err != nil || sites.And(t.Members).Empty() {

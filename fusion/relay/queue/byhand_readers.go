@@ -14,7 +14,7 @@ import (
 // Readership decides who may read the letters on a stick. See "Sticks" in fusion/relay/THIN.md.
 type Readership struct {
 	Tree *tree.Tree
-	Old  tree.Set // see state.View.WithoutEnvelopes
+	Old  tree.Set // the members that can't handle encrypted letters: see state.View.WithoutEnvelopes
 }
 
 // Readers are the sites that may read one letter.
@@ -27,10 +27,10 @@ type Readers struct {
 // Of returns the readers of an op for a site.
 func (r Readership) Of(o *op.Op, dest fusion.Site) Readers {
 	if inner := o.Inside().Type; inner == op.TreeTold || inner == op.CircularAcked || inner == op.EnvelopePassed {
-		return Readers{AnyMember: true} // it has no words that a member may not read
+		return Readers{AnyMember: true} // news of the tree, or encrypted already: nothing to hide
 	}
 	sites := tree.SetOf(dest)
-	if o.Origin.Terminal() { // any site above its home serves it
+	if o.Origin.Terminal() { // a field terminal's letter may also be taken by any site above its home
 		sites = sites.Or(tree.SetOf(r.Tree.Above(dest)...))
 	} else if o.Type == op.CircularPassed {
 		sites = r.ofParcel(o, dest)
@@ -41,7 +41,8 @@ func (r Readership) Of(o *op.Op, dest fusion.Site) Readers {
 	return Readers{Sites: sites.And(r.Tree.Members), Bypass: r.Tree.Members.Has(dest) && !sites.Has(dest)}
 }
 
-// ofParcel returns the sites that a parcel serves, and those that the tree's own way to them leads through.
+// ofParcel returns the readers of a parcel, which is a circular that dest is to bring to some sites. They are those
+// sites, and the sites that must pass it on along the tree.
 func (r Readership) ofParcel(o *op.Op, dest fusion.Site) tree.Set {
 	var p op.Parcel
 	if command.Unmarshal(o.Payload, &p) != nil {
@@ -50,6 +51,7 @@ func (r Readership) ofParcel(o *op.Op, dest fusion.Site) tree.Set {
 	served := op.BranchOf(p.Branches, dest)
 	sites, below := served, o.Origin
 	for _, above := range r.Tree.Above(o.Origin) {
+		// A site above the origin passes it on if some served site lies outside the branch that it comes from.
 		if above == dest || r.Tree.Subtree(below, served) != served {
 			sites.Add(above)
 		}
@@ -97,8 +99,9 @@ func (q *Letters) ForStick(x Letter, r Readership) (StickLetter, error) {
 	return out, err
 }
 
-// EnvelopeTargets returns the sites that get an envelope from a stick: its letter's destination if we can bring it
-// nearer, and one more reader, since the destination may be dead. That reader serves the others.
+// EnvelopeTargets returns the sites to which we pass on an envelope (an encrypted letter) from a stick. They are its
+// destination, if we can bring it nearer, and the nearest other reader, since the destination may be dead. That reader
+// opens the envelope and serves the other readers.
 func (q *Letters) EnvelopeTargets(from, dest fusion.Site, readers tree.Set) (targets []fusion.Site, _ error) {
 	t, err := state.Look(q.cfg.Record, (*state.View).Tree)
 	if err != nil {

@@ -45,7 +45,7 @@ func bestTwo(all []Choice) (chosen, others []Choice) {
 // choices lists the bearers that could carry a letter, the earliest delivery first.
 func (m *Machine) choices(e *queuedLetter) []Choice {
 	var all []Choice
-	round := m.detourFor(e)
+	round := m.detourFor(e) // the neighbour that offers a way round a silent link; 0: none
 	for _, n := range m.neighbours(e) {
 		detour := time.Duration(0)
 		if n != e.Dest {
@@ -65,6 +65,7 @@ func (m *Machine) choices(e *queuedLetter) []Choice {
 			}
 			all = append(all, Choice{Neighbour: n, Bearer: l.profile.Name, Link: l.id, Ahead: ahead, Expected: expected})
 		}
+		// A contact is a link that is planned for a later time. A letter may wait for it, unless that bearer is up.
 		for _, c := range m.contacts {
 			p := profile(c.Profile)
 			if c.Neighbour != n || !p.accepts(e) || up[p.Name] || !c.To.After(m.now) {
