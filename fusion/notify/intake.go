@@ -114,9 +114,9 @@ type SourceSettings struct {
 
 // The rules of a source.
 const (
-	rulePass = "pass"
-	ruleHold = "hold"
-	ruleShow = "show"
+	rulePass = "pass" // distribute its warnings
+	ruleHold = "hold" // a dispatcher decides on each
+	ruleShow = "show" // only show them to the dispatchers
 )
 
 // Check reports settings that can't work.
@@ -145,7 +145,9 @@ const (
 	firstYear = 2026
 )
 
-// age folds a message only if a witness besides this site's clocks shows that it is old, and no clock disagrees.
+// age passes a message that is current, and holds one that may be old. It folds one away only if a witness besides
+// this site's clocks shows that it is old, and no clock disagrees. A witness is the clock of the source or of a site
+// above, or firstYear. A clock far behind the message's date is taken to be wrong, and ignored.
 func (s *screening) age() verdict {
 	sent, end := s.Warning.ID.Sent, s.Warning.End()
 	current, old := cmp.Or(end, sent.Add(assumedLife)), cmp.Or(end, sent.Add(surelyOld))

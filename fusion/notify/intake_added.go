@@ -20,7 +20,8 @@ func hasAddedZone(p warning.Part, x state.IntakeChanges) bool {
 	return (x.Enlarged && len(p.Area) > 1) || (x.Chosen && len(p.Area) > 0)
 }
 
-// enlarge also names the divisions among the part's places, so that their people see that they are meant.
+// enlarge adds divisions to a part's area, in a last zone of their own, so that later messages can tell them from
+// the issuer's. It also adds their names to the text's places, so that their people see that they are meant.
 func (s *screening) enlarge(p *warning.Part, added []KnownDivision, note string) {
 	if len(added) == 0 {
 		return
@@ -39,7 +40,7 @@ func (s *screening) enlarge(p *warning.Part, added []KnownDivision, note string)
 	}
 	p.Texts = slices.Clone(p.Texts)
 	for i, t := range p.Texts {
-		if t.Place() != "" && len(places) > 0 { // without its own, the new names would pass for the whole area
+		if t.Place() != "" && len(places) > 0 { // alone, the new names would pass for the whole area
 			p.Texts[i].Places = append(slices.Clone(t.Places), strings.Join(places, "、"))
 		}
 	}

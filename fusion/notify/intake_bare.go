@@ -8,7 +8,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// cautions matches the advice that outlasts a warning: 转移人员暂勿返回.
+// Two sources may bring copies ("twins") of one message, and one copy may be bare: only a headline. If the bare copy
+// has gone out first, a dispatcher must see the full one when it says more.
+
+// cautions matches advice that still holds after a lifting: 转移人员暂勿返回 ("evacuees must not return yet").
 var cautions = regexp.MustCompile(`勿|不[要得]|严禁|暂[不缓]|仍|继续`)
 
 // bare reports whether a message is only a headline, as nmc.cn lists them. Its area is then just its office's.
@@ -16,7 +19,8 @@ func bare(w warning.Warning) bool {
 	return len(w.Parts) == 1 && !bySite(w) && w.Note == "" && w.Parts[0].Text().For() == w.Parts[0].Text().Title()
 }
 
-// leastCover says how far a message must cover its copy to make that one needless.
+// leastCover says how much of its copy's area w must cover to make the copy needless. A part is enough if only the
+// copy is bare, since a bare message claims its office's whole area.
 func leastCover(w, other warning.Warning) warning.Cover {
 	if bare(other) && !bare(w) {
 		return warning.Partly
@@ -44,7 +48,8 @@ func (s *screening) afterTwin(twin knownMessage) verdict {
 	return s.duplicateOf(twin)
 }
 
-// saysMoreThan reports whether a message is the first to bring the words of a headline that people have got.
+// saysMoreThan reports whether the message is the first full copy of a bare headline that people have got. A lifting
+// counts only if it has a caution, and a warning only while the headline is in force.
 func (s *screening) saysMoreThan(twin knownMessage) bool {
 	w := s.Warning
 	fullCopy := func(k knownMessage) bool {

@@ -9,7 +9,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// Weather offices often say only in words that a message changes a warning's colour. In doubt both stay in force.
+// Weather offices often say only in words that a message changes a warning. The follow… methods add the missing
+// references, by which the record ends the earlier warning. In doubt both stay in force.
 
 func isCountyOrMore(d warning.Division) bool { return d.Level() <= warning.County }
 
@@ -53,8 +54,8 @@ func (s *screening) followStatus() {
 	}
 }
 
-// standsFor returns the messages that end with an arrival. If its distributed copy was only for some townships, the
-// warning that its bare headline seemed to replace is still in force.
+// standsFor returns the messages that end when an arrival is replaced: normally those that it refers to. If its
+// distributed copy was only for some townships, just that copy ends, and the earlier warning stays in force.
 func (s *screening) standsFor(arrival knownMessage) []warning.ID {
 	for _, k := range s.known {
 		if k.distributed() && sameMessage(arrival.Warning, k.Warning) &&
@@ -74,7 +75,8 @@ func (s *screening) believeLiftingHeadline() {
 	}
 }
 
-// copiesDoubtedLifting reports whether another source's copy of a lifting is partial, and held or dismissed.
+// copiesDoubtedLifting reports whether another source's copy of this lifting seemed to lift only a part of the
+// warning, and was held or dismissed. This copy must then not pass in its place.
 func (s *screening) copiesDoubtedLifting() bool {
 	return slices.ContainsFunc(s.known, func(k knownMessage) bool {
 		doubted := k.aside.why == state.ArrivalPartial || (k.aside.why == state.ArrivalDismissed && s.liftsMoreThan(k))
@@ -110,8 +112,8 @@ func (s *screening) followSameMinute() {
 	}
 }
 
-// frozenChanges reads our changes from the notes of a warning that was stored without them, by release 0.3.
-// These words never change, whatever becomes of the notes that people are shown.
+// frozenChanges completes x from a warning's notes, since release 0.3 stored the intake's changes only as notes.
+// The texts are repeated here because they must match the stored ones, even if the notes are reworded.
 func frozenChanges(x state.IntakeChanges, notes warning.Notes) state.IntakeChanges {
 	for _, note := range notes {
 		x.Enlarged = x.Enlarged || strings.HasPrefix(note, "the text names more places than the codes; added: ") ||

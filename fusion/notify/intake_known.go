@@ -10,7 +10,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// knownSpan is how far before a new message the ended notices go with which it is compared.
+// knownSpan is how far back the intake looks for ended notices to compare a new message with.
 const knownSpan = 7 * 24 * time.Hour
 
 // knownMessage is a message in the record: a notice or an arrival.
@@ -18,7 +18,7 @@ type knownMessage struct {
 	warning.Warning
 	source     string
 	changes    state.IntakeChanges
-	aside      verdict
+	aside      verdict // zero for a notice
 	cause      state.NoticeEnd
 	replacedBy fusion.ID
 }
@@ -33,6 +33,7 @@ func (k knownMessage) putToDispatcher() bool {
 	return k.aside.state == state.ArrivalHeld || k.aside.why == state.ArrivalDismissed
 }
 
+// bySite reports whether one of our sites wrote a message, and not an outside issuer.
 func bySite(w warning.Warning) bool { return state.NoticeID(w).String() == w.ID.Identifier }
 
 // recentNotices returns the notices that came within knownSpan, the newest first, and then the older open ones. The
@@ -86,7 +87,7 @@ func (s *screening) readKnown() error {
 	return cmp.Or(errs...)
 }
 
-// ends reports whether the new message replaces a known one of some sort.
+// ends reports whether the new message replaces any known message for which sort is true. It changes nothing.
 func (s *screening) ends(sort func(knownMessage) bool) bool {
 	return slices.ContainsFunc(s.known, func(k knownMessage) bool { return sort(k) && s.Warning.Replaces(k.Warning) })
 }
@@ -104,8 +105,8 @@ func (s *screening) refersToArrival() bool {
 	return s.ends(func(k knownMessage) bool { return !k.distributed() })
 }
 
-// overtaken reports whether a warning's update or lifting came before it. The record sees to that by itself if both
-// are notices and one refers to the other.
+// overtaken reports whether the message is outdated, because its own update or lifting has arrived first. If both
+// are notices and one refers to the other, the record handles that, so it doesn't count here.
 func (s *screening) overtaken(result verdict) bool {
 	w := s.Warning
 	return !w.Lifts() && result.state != state.ArrivalFolded && slices.ContainsFunc(s.known, func(k knownMessage) bool {

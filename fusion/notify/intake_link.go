@@ -9,6 +9,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
+// This file links a received message to the known ones: to its twin, which is the same message from another sender,
+// and to the warnings that it replaces. A "signal" (预警信号) is an office's warning of one hazard.
+
 // twinWithin is how far the services differ about the time of one message.
 const twinWithin = 5 * time.Minute
 
@@ -51,7 +54,7 @@ func sameMessage(a, b warning.Warning) bool {
 	return sameSignal(a, b) && a.Colour() == b.Colour() && a.ID.Sent.Sub(b.ID.Sent).Abs() <= twinWithin
 }
 
-// covers reports whether a's area covers each of b's divisions at least so far.
+// covers reports whether a's area covers each of b's divisions to the degree least: partly, or wholly (Inside).
 func covers(a, b warning.Warning, least warning.Cover) bool {
 	for _, p := range b.Parts {
 		for _, d := range p.Area.Divisions() {
@@ -102,6 +105,7 @@ func succeeds(later, w warning.Warning) bool {
 	case warning.HeadlineLifts(t.Headline, old):
 		return true
 	case later.Lifts():
+		// A lifting may name a place before the hazard, so that its hazard wasn't recognised.
 		afterPlace := p.Hazard == "" && old.HazardName() != "" && strings.HasSuffix(t.Event, old.HazardName())
 		return (sameEvent(p, old) || afterPlace) && (p.Colour == warning.NoColour || p.Colour == old.Colour)
 	}
@@ -109,6 +113,7 @@ func succeeds(later, w warning.Warning) bool {
 	return sameEvent(p, old) && (saysUpdate || !w.Colour().Above(later.Colour()))
 }
 
+// referTo makes the message replace another one. A first issue (warning.Alert) can't, so it becomes an update.
 func (s *screening) referTo(id warning.ID) {
 	w := &s.Warning
 	if w.Replaces(warning.Warning{ID: id, Kind: warning.Alert, Status: w.Status}) {
@@ -135,7 +140,8 @@ func (s *screening) followReferences() {
 	}
 }
 
-// followHeadline links an entry of a service's list to the office's earlier ones, unless it names them itself.
+// followHeadline adds the references that a message lacks, as entries of a weather service's list do: first by its
+// headline, then by the other follow… rules. It sets s.ambiguous if it is unclear which warnings are meant.
 func (s *screening) followHeadline() {
 	var ended []warning.Warning
 	linked := s.ends(knownMessage.inForce)

@@ -19,7 +19,8 @@ func lacksArea(p warning.Part) bool {
 	})
 }
 
-// assumeArea gives an entry of a service's list its office's division, or else the area that was asked for.
+// assumeArea gives an area to an entry of a weather service's list that has none: its office's division, or else
+// the source's area if the list was fetched for one location. Any list entry's area counts as only assumed.
 func (s *screening) assumeArea() {
 	w := &s.Warning
 	if s.areaAssumed = w.Original.Listed; !s.areaAssumed || !lacksArea(w.Parts[0]) {
@@ -99,7 +100,8 @@ func (t territory) meets(d warning.Division) bool {
 		func(own warning.Division) bool { return own.Contains(d) || d.Contains(own) })
 }
 
-// isPartOf reports whether an office serves a larger city or province. Its warning may be for any part of that.
+// isPartOf reports whether the territory is only a part of the city or province that an office serves. The office's
+// warning may then be meant for another part.
 func (t territory) isPartOf(office warning.Division) bool {
 	return office.Level() < warning.County &&
 		!slices.ContainsFunc(t.divisions, func(own warning.Division) bool { return own.Contains(office) })
@@ -115,6 +117,8 @@ func (t territory) cover(area warning.Area) (cover warning.Cover) {
 	return cover
 }
 
+// coverZone returns Inside if a zone has our divisions or people, and Outside only if its codes or its distance
+// prove that. A distant shape with some of our people in it is Unknown.
 func (t territory) coverZone(z warning.Zone) warning.Cover {
 	area, coded := warning.Area{z}, len(z.Divisions) > 0
 	hasPeople := slices.ContainsFunc(t.people, func(p resident) bool {

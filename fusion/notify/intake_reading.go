@@ -10,11 +10,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning/bulletin"
 )
 
-// A message lowers or ends a warning by itself only if each clause is understood, and is about the whole warning.
+// A message lowers or ends a warning without a dispatcher only if each clause is understood, and is about the whole
+// warning. Package bulletin parses the clauses into a Reading; this file compares that with the known warning, k.
 
 const doubtNote = "these words aren't understood, so the warning stands: "
 
-// read reads what a message says beyond the warnings that it ends. Many issuers repeat those texts in a lifting.
+// read parses a message's texts. In a lifting it skips those of the lifted warning, which many issuers repeat.
 func (s *screening) read(w warning.Warning) bulletin.Reading {
 	c := bulletin.Context{Sent: w.ID.Sent}
 	for name := range s.places {
@@ -70,7 +71,7 @@ func (s *screening) readPlaces() error {
 	return err
 }
 
-// namesAllOf reports whether some places leave out nothing of a warning. No place at all stands for the whole.
+// namesAllOf reports whether the named places make up a warning's whole area. An empty list means the whole area.
 func (s *screening) namesAllOf(k warning.Warning, names []string) bool {
 	return len(names) == 0 || !slices.ContainsFunc(k.Parts, func(p warning.Part) bool {
 		unnamed := func(place string) bool { return !slices.Contains(names, place) }
@@ -94,7 +95,7 @@ func (s *screening) endsWholly(w warning.Warning, r bulletin.Reading, k warning.
 	if r.Doubt != "" || !s.statesPlainly(r, k) || !easesEverywhere || (w.Lifts() && r.Foresees) {
 		return false
 	}
-	unmeant := func(p warning.Part) bool {
+	unmeant := func(p warning.Part) bool { // none of the signals that the text ends fits this part
 		return !r.EndsOne(func(x bulletin.Signal) bool { return x.Outranks(p) })
 	}
 	// A cancellation may still have the headline with which its warning was issued.
@@ -102,7 +103,7 @@ func (s *screening) endsWholly(w warning.Warning, r bulletin.Reading, k warning.
 	if w.Lifts() {
 		own = k.Parts
 	}
-	further := func(x bulletin.Signal) bool {
+	further := func(x bulletin.Signal) bool { // the text issues a warning besides the expected one
 		return !slices.ContainsFunc(own, x.Means) || (w.Lifts() && !keepsItsHeadline(w))
 	}
 	return (len(r.Ends) == 0 || !slices.ContainsFunc(k.Parts, unmeant)) && !slices.ContainsFunc(r.Issues, further)
@@ -160,7 +161,8 @@ func (s *screening) liftsSomePlaces() bool {
 	return s.Warning.Lifts() && (r.DoubtOnWarnings != "" || len(r.Places) > 0)
 }
 
-// followNamedSignals links a message to each warning of its office that it ends by name: 解除大风黄色及所有暴雨预警.
+// followNamedSignals links a message to each warning of its office that it ends by name, as in
+// 解除大风黄色及所有暴雨预警 ("lifts the yellow gale warning and all rainstorm warnings").
 func (s *screening) followNamedSignals() {
 	w, r := s.Warning, s.read(s.Warning)
 	for _, k := range s.known {
@@ -171,7 +173,8 @@ func (s *screening) followNamedSignals() {
 	}
 }
 
-// endsByName is for warnings of one part. "将红色预警降级为黄色" leaves out the hazard, which is then the message's own.
+// endsByName reports whether the text names k, a warning of one part, as ended. 将红色预警降级为黄色 ("lowers the red
+// warning to yellow") leaves out the hazard, which is then the message's own.
 func (s *screening) endsByName(r bulletin.Reading, k warning.Warning) bool {
 	return r.EndsOne(func(x bulletin.Signal) bool {
 		if x.Hazard == "" && !x.All {

@@ -18,8 +18,8 @@ type ReleaseDraft struct {
 
 const maxReleasedDivisions = 200
 
-// Release prepares an arrival for distribution. A warning that is over by this clock is valid from now for its own
-// span.
+// Release prepares a warning that was set aside for distribution. If it has expired by this node's clock, it gets a
+// new end: it lasts from now for its original duration, within shortestHold and longestHold.
 func (w Writer) Release(id fusion.ID, d ReleaseDraft) (state.ArrivalRelease, error) {
 	a, err1 := w.View.Arrival(id)
 	place, err2 := w.View.Place()

@@ -11,7 +11,7 @@ import (
 
 // A change for some townships leaves the earlier warning in force, until a message is about the whole area again.
 
-var wholeArea = regexp.MustCompile(`全[县区市]|所有乡镇`)
+var wholeArea = regexp.MustCompile(`全[县区市]|所有乡镇`) // "the whole county, district or city", "all townships"
 
 const staysNote = "the message changes the warning only for some townships, so the earlier one stays in force"
 
@@ -31,13 +31,13 @@ func (s *screening) outlasts(r bulletin.Reading, k knownMessage) bool {
 	return (rises && leavesTheCounty) || !s.endsWholly(w, r, k.Warning)
 }
 
-// keepTheRest drops the references to warnings that stay.
+// keepTheRest drops the message's references to the warnings that outlast it, so that they stay in force.
 func (s *screening) keepTheRest() {
 	w, r := s.Warning, s.read(s.Warning)
 	if !s.ends(func(k knownMessage) bool { return s.outlasts(r, k) }) {
 		return
 	}
-	kept := slices.DeleteFunc(slices.Clone(s.known), func(k knownMessage) bool {
+	kept := slices.DeleteFunc(slices.Clone(s.known), func(k knownMessage) bool { // the references to keep
 		return !k.inForce() || !w.Replaces(k.Warning) || s.outlasts(r, k)
 	})
 	// An update without references would look as if its warning had been missed.
@@ -52,7 +52,8 @@ func (s *screening) keepTheRest() {
 	s.Notes.Add(staysNote)
 }
 
-// followTheRest also ends a warning that stayed. A lifting may mean only the townships' colour, so it is held.
+// followTheRest links a message for the whole area to the warning that keepTheRest left in force, so that it ends
+// too. A lifting may mean only the townships' change, so it is marked ambiguous, and a dispatcher decides.
 func (s *screening) followTheRest() {
 	w := s.Warning
 	if len(w.Parts) != 1 || s.mayKeepSome(w) {
@@ -77,8 +78,8 @@ func (s *screening) followTheRest() {
 	}
 }
 
-// storedAsAlert reports whether keepTheRest has had this update before. Some senders' updates keep their warning's
-// identifier and time, so the ID alone doesn't tell.
+// storedAsAlert reports whether this update came before, and keepTheRest turned it into a first issue (warning.Alert).
+// Some senders' updates keep their warning's identifier and time, so the ID alone doesn't tell.
 func (s *screening) storedAsAlert() bool {
 	w := s.Warning
 	w.Kind = warning.Alert

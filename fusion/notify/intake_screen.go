@@ -10,6 +10,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
+// A message from outside either passes, and becomes a notice, or is set aside as an arrival. An arrival is held for
+// a dispatcher, only shown, folded away (old, or for another area), or closed (nothing remains to do).
+
 // verdict says where a received message is set aside, and why. The zero verdict distributes it.
 type verdict struct {
 	state state.ArrivalState
@@ -60,10 +63,10 @@ func (s *screening) run(v *state.View) error {
 	result, err := s.decide()
 	s.taken = Taken{ID: state.NoticeID(s.Warning), Aside: result.state, Why: result.why}
 	switch {
-	case before.State == "":
+	case before.State == "": // the message is new
 	case result.passes():
 		s.closes = append(s.closes, state.ArrivalClosing{ID: before.ID, Why: state.ArrivalDuplicate})
-	case !result.state.After(before.State):
+	case !result.state.After(before.State): // an arrival only moves forward: folded, shown, held, closed
 		s.taken = repeatOf(before)
 	}
 	return err
@@ -102,6 +105,8 @@ func (s *screening) findItself() (before state.WarningArrival) {
 	return before
 }
 
+// decide links the message to the known ones and judges it. A copy of a message that has gone out, or that a
+// dispatcher was asked about, is normally closed as a duplicate.
 func (s *screening) decide() (verdict, error) {
 	s.followReferences()
 	s.inheritArea()
@@ -157,7 +162,8 @@ func (s *screening) forWarning(place verdict) verdict {
 	return place
 }
 
-// forLifting passes a lifting on if its warning was. One of an unknown warning passes only if it is meant for us.
+// forLifting passes a lifting if its warning was distributed, and there is no doubt about what it ends. A lifting of
+// an unknown warning passes only if it is meant for us, since its warning may still arrive.
 func (s *screening) forLifting(place verdict) verdict {
 	sameSource := s.ends(func(k knownMessage) bool { return k.distributed() && k.source == Label(s.Source) })
 	switch lifts := s.ends(knownMessage.distributed); {

@@ -16,8 +16,8 @@ import (
 // A weather service's list often names no end, and drops a warning without lifting it. Such a warning is in force
 // while it is listed.
 
-// A dropped warning ends when the list has lacked it for unlistedFor, since lists are empty now and then. It lasts
-// for assumedLife in any case.
+// A dropped warning ends when the list has lacked it for unlistedFor, since lists are empty now and then. It never
+// ends in this way before it is assumedLife old.
 const unlistedFor = time.Hour
 
 // renewAfter is the age at which a listed warning is renewed, since every site ends it after LongestLife.
@@ -34,7 +34,7 @@ type List struct {
 	Warnings []warning.Warning
 }
 
-// has also finds a warning that was renewed, or that another service has brought first.
+// has reports whether the list has a notice's warning, even if we renewed it, or another service brought it first.
 func (l List) has(n state.Notice) bool {
 	w := n.Warning.Warning
 	names := append(slices.Clone(w.Refers), w.ID)
@@ -44,13 +44,13 @@ func (l List) has(n state.Notice) bool {
 	})
 }
 
-// unlisted has since when each open warning has been missing from the lists that this node has read.
+// unlisted remembers since when each open warning has been missing from the lists that this node has read.
 type unlisted struct {
 	mu    sync.Mutex
 	since map[fusion.ID]time.Time // monotonic
 }
 
-// note returns the warnings of a list's source that no list has had for unlistedFor.
+// note records which open warnings a list lacks, and returns those of its source that no list has had for unlistedFor.
 func (u *unlisted) note(l List, open []state.Notice) (dropped []state.Notice) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
