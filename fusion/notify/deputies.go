@@ -12,7 +12,7 @@ import (
 func (d *deadlines) addDeputy(v *state.View, p *person) error {
 	duty, err := d.onDuty()
 	deputy := duty.Deputy(p.contact, p.Duty)
-	if !d.order.IsZero() {
+	if !d.order.IsZero() { // an order's call list ignores the duty roster
 		deputy = p.contact.Deputy
 	}
 	if deputy == 0 || err != nil {

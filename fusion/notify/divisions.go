@@ -15,6 +15,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
+// A division is an administrative area with a national code, from a province down to a village.
+
 // KnownDivision is a division that a site knows from its address book or from its sites.
 type KnownDivision struct {
 	Code   warning.Division `json:"code"`             // the division's code
@@ -37,8 +39,8 @@ type divisionStats struct {
 	people, located int
 	sum             warning.Point
 	names           map[string]int
-	site            string // the name of the site that has this division
-	told            state.DivisionName
+	site            string             // the name of the site that has this division
+	told            state.DivisionName // the stored name and centre, which a site below may have reported
 }
 
 func (s *divisionStats) add(level warning.Level, org string, fix state.Fix) {

@@ -78,7 +78,8 @@ func (w Writer) Update(id fusion.ID, d WarningDraft) (state.Notice, error) {
 	return w.write(d, earlier)
 }
 
-// leavesOut reports whether an audience is meant for some only, and lacks any of an earlier one.
+// leavesOut reports whether the next audience would miss somebody whom the earlier one reached. An audience without
+// NamedOnly and without Duties is everybody in the area; the duty "*" is any duty.
 func leavesOut(next, earlier state.Audience) bool {
 	switch {
 	case !next.NamedOnly && len(next.Duties) == 0:
@@ -244,9 +245,9 @@ func (w Writer) place(d WarningDraft, area warning.Area, site string, earlier st
 	}
 	switch {
 	case len(names) == 0:
-		return district + "部分地区", err
+		return district + "部分地区", err // "parts of"
 	case drawn || len(names) < len(area.Divisions()):
-		return strings.Join(names, "、") + "等地", err
+		return strings.Join(names, "、") + "等地", err // "and other places"
 	}
 	return strings.Join(names, "、"), err
 }

@@ -30,7 +30,9 @@ func headed(w warning.Warning, p warning.Part, earlier state.Notice) warning.Tex
 	return t
 }
 
-// changeBetween says how an update differs from the earlier message, the weightiest change first.
+// changeBetween says how an update differs from the earlier message, the weightiest change first: hazard or colour,
+// then area, then end. （由橙色升级，范围扩大） is "raised from orange, area enlarged". If none of them has changed,
+// it returns （内容有变）, "content changed".
 func changeBetween(earlier state.Notice, p warning.Part) string {
 	var changes []string
 	switch old := earlier.Part(0); {
@@ -86,7 +88,7 @@ func includes(outer, inner warning.Area) bool {
 }
 
 // extended puts a part's new end into one of its texts. The words stay, since some people haven't got the
-// warning itself. by names the site if it extends another's warning.
+// warning itself. by is this site's name if it extends another issuer's warning, and otherwise empty.
 func extended(w warning.Warning, p warning.Part, t warning.Text, by string) warning.Text {
 	p.Texts = []warning.Text{t}
 	old := headingOf(w, p)

@@ -10,8 +10,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// Admits reports whether something with the mark of an exercise (演练) may leave through a gateway. It wraps every
-// texter and outlet, so that no gateway can forget the rule.
+// Admits reports whether something with an exercise's mark, which is its name, may leave through a gateway. Its
+// methods wrap every texter and outlet, so that no gateway can forget the rule.
 type Admits func(gateway, exercise string) bool
 
 // Check returns an error if something may not leave. Things without a mark always may.

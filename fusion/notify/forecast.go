@@ -72,7 +72,8 @@ type CallForecast struct {
 	Minutes int `json:"minutes"`
 }
 
-// forecastCalls assumes that other lists take turns with this one. outside of the people have only mobiles.
+// forecastCalls estimates how long it takes to call so many people, if other lists take turns with this one.
+// outside counts those of them who are called on a mobile, and so need an outside line.
 func (s *Sender) forecastCalls(v *state.View, n state.Notice, people, outside int) (CallForecast, error) {
 	if people == 0 || s.cfg.Lines == 0 || s.deps.Means.Caller == nil {
 		return CallForecast{}, nil

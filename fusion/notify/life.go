@@ -31,11 +31,11 @@ const (
 type life struct {
 	title    string
 	standing standing
-	arrived  time.Time // monotonic, like the next three
-	seen     time.Time
-	askAt    time.Time
-	datedAt  time.Time // zero: it was never in force
-	dated    time.Time // the issuer's time then
+	arrived  time.Time // on the monotonic clock, like the next three
+	seen     time.Time // when this node first judged it
+	askAt    time.Time // when to ask for the other clocks again
+	datedAt  time.Time // when it was last found to be in force; zero: never
+	dated    time.Time // the issuer's time at datedAt
 }
 
 // lives has the open warnings that have an end. The rounds and the lister share it.
@@ -95,6 +95,9 @@ func (l *life) runFrom(n state.Notice, t time.Time) standing {
 	return lifeOver
 }
 
+// judge decides whether a warning is in force, although any clock may be wrong. came is its arrival by our clock,
+// and sent its date by the issuer's; adding age to either estimates the present. A warning from above that isn't
+// listed yet may wait (mayHold) for a clock above that proves its age.
 func (l *life) judge(n state.Notice, d Deps) standing {
 	age, came, sent := time.Since(l.arrived), time.UnixMilli(int64(n.At)), writtenAt(n)
 	k := d.knownTimes(n, age)
@@ -102,6 +105,7 @@ func (l *life) judge(n state.Notice, d Deps) standing {
 	hasRun, byIssuer := !l.datedAt.IsZero(), len(k.issuer) > 0
 	mayHold := d.ClocksAbove != nil && len(n.Above) > 0 && !distributedBelow(n) && !listComplete(n)
 	switch {
+	// A warning that has run out starts again only if the issuer's own clock clearly gives it more time.
 	case found && (!hasRun || (byIssuer && n.Warning.End().Sub(t) > clocks.Tolerance)):
 		return l.runFrom(n, t)
 	case hasRun:
@@ -112,7 +116,7 @@ func (l *life) judge(n state.Notice, d Deps) standing {
 		return l.runFrom(n, sent.Add(age))
 	case !mayHold && came.Before(sent), k.above && !writtenBySite(n) && !k.pastEnd(n): // the issuer is ahead
 		return l.runFrom(n, sent.Add(age))
-	case d.OtherClocks != nil && time.Since(l.seen) < clockWait && !(byIssuer && k.fresh):
+	case d.OtherClocks != nil && time.Since(l.seen) < clockWait && !(byIssuer && k.fresh): // more clocks may be read
 		return ageUnknown
 	case !byIssuer && came.Before(sent) && !k.pastEnd(n): // no clock says that it is over, so people are warned
 		return l.runFrom(n, sent.Add(age))

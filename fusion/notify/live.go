@@ -10,6 +10,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+// This file keeps the Sender's copy of the open notices and their recipients, and refreshes it from the record.
+
 // openNotice is this node's copy of an open notice and of the site's own recipients. Its times are on the
 // monotonic clock, so deadlines keep their length when the wall clock jumps.
 type openNotice struct {
@@ -44,7 +46,7 @@ type person struct {
 	contact           state.Contact
 	contactReadAt     time.Time
 	latestOrder       string    // the order that has followed the one of this call list
-	stillWarned       string    // words about an order or another warning that outlasts this ending
+	stillWarned       string    // words about an order or a warning that still holds after this one ends
 	underOrder        bool      // stillWarned names an order
 	gateways          []string  // this node's gateways that reach the contact; nil: not known yet
 	noTelephoneUntil  time.Time // no telephone was found; this node doesn't look again until then
@@ -327,7 +329,8 @@ func (p *person) loadContact(v *state.View) (err error) {
 	return err
 }
 
-// handOver passes a merged row's deadline, and its role as a deputy, to the person's present number.
+// handOver is for a person who was merged into another unit. It passes their deadline, and their role as a deputy,
+// to the present number.
 func (l *openNotice) handOver(former *person, present fusion.Number) {
 	if former.Unit == 0 { // this node never saw the row in use
 		return

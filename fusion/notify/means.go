@@ -167,7 +167,7 @@ type Received struct {
 	SourceTime time.Time // the present time by the source's clock; zero: unknown
 }
 
-// Taken says what became of a received warning.
+// Taken says what became of a received warning: it is distributed, or set aside as an arrival.
 type Taken struct {
 	ID       fusion.ID // of the message in the record
 	Repeated bool      // it was there already

@@ -11,10 +11,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// A roster or an absence gives a person further roles. Each role is a copy of the resident in the place that it
-// answers for. The chooser judges every copy, and the person is listed for the one that demands most.
+// A duty roster, or standing in for somebody absent, gives a person further roles. For each role the person's entry
+// is copied, with the division that the role is responsible for. The chooser judges every copy, and the person is
+// listed once, for the most severe part of the warning.
 
-// absentDuty is shown for somebody whose duties a stand-in has.
+// absentDuty ("on leave") is shown for somebody whose duties a stand-in has.
 const absentDuty = "请假"
 
 // withRoles returns the people with their present duties, followed by their further roles.
@@ -42,13 +43,13 @@ func (c *chooser) withRoles(people []resident) []resident {
 		if other := c.duty.StandIn(p.Unit); other != 0 {
 			c.named[other] = c.named[other] || c.named[p.Unit]
 			if duty := c.duty.OwnDuty(p.Unit, p.Duty); duty != "" {
-				addRole(other, "代"+duty, p.Division)
+				addRole(other, "代"+duty, p.Division) // "acting …"
 			}
 		}
 	}
 	for i, p := range all {
 		own := c.duty.OwnDuty(p.Unit, p.Duty)
-		if find(c.duty.StandIn(p.Unit)).Unit != 0 {
+		if find(c.duty.StandIn(p.Unit)).Unit != 0 { // the stand-in has taken the duty over
 			own = ""
 		}
 		if all[i].Duty = own; added[p.Unit] != nil {
@@ -61,7 +62,7 @@ func (c *chooser) withRoles(people []resident) []resident {
 	return all
 }
 
-// commonDivision returns the smallest division that has more than half of some people, or "".
+// commonDivision returns the smallest division that has more than half of the units, or "".
 func commonDivision(units []fusion.Number, find func(fusion.Number) resident) warning.Division {
 	for level := warning.Village; level >= warning.Province; level-- {
 		counts := make(map[warning.Division]int)

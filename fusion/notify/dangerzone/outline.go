@@ -34,7 +34,7 @@ func (o outline) depth(f state.Fix) float64 {
 	project := func(p state.AnnotationPoint) (x, y float64) {
 		return (p.Lon - f.Lon) * eastward, (p.Lat - f.Lat) * metresInDegree
 	}
-	nearest, turns := math.Inf(1), 0
+	nearest, turns := math.Inf(1), 0 // turns is the winding number of the edge around the location
 	ax, ay := project(o.points[len(o.points)-1])
 	for _, p := range o.points {
 		bx, by := project(p)

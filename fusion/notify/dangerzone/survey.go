@@ -110,6 +110,7 @@ func (s survey) watches(people fusion.Site, zone state.Annotation) bool {
 	return false
 }
 
+// compare finds who has entered a zone since the stored visits, and who has stayed in it after an order to leave.
 func (s survey) compare(zone state.Annotation, before state.ZoneVisits) news {
 	n := news{zone: zone, site: s.site, visits: state.ZoneVisits{Zone: zone.ID, Revision: before.Revision + 1}}
 	edge, reported := outlineOf(zone.Points), make(map[fusion.Number]state.ZoneVisit)
@@ -126,6 +127,7 @@ func (s survey) compare(zone state.Annotation, before state.ZoneVisits) news {
 			continue
 		}
 		depth := edge.depth(f)
+		// A person enters at the edge, but leaves only well beyond it, so GPS jitter raises no second alert.
 		if left := -depth > max(exitMargin, 2*f.Accuracy); left || (!known && depth < 0) {
 			continue
 		}

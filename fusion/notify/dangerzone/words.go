@@ -15,11 +15,11 @@ const maxNames = 10 // in one line of an alert
 // wording has the formats of an alert and a message. Both take the zone's name.
 type wording struct{ desk, person string }
 
-func onEntry() wording {
+func onEntry() wording { // "located inside …"; "take care, and leave unless you have a task there"
 	return wording{desk: "定位在“%s”内", person: "您最近的定位在危险区“%s”内。请注意安全，无任务请立即离开。"}
 }
 
-func afterOrder() wording {
+func afterOrder() wording { // "not seen to leave … after the order"; "evacuate now, and report to the duty room"
 	return wording{desk: "在撤离令后未见离开“%s”", person: "撤离令已下达，定位未显示您离开危险区“%s”。请立即撤离并报告值班室。"}
 }
 
@@ -44,7 +44,7 @@ func (n news) alertText(w wording, people []finding, now state.Millis) string {
 func (n news) messageText(w wording) string {
 	text := fmt.Sprintf(w.person, n.zoneName()) + "（系统自动发送，请勿回复）"
 	if n.site.Exercise != "" && n.zone.Exercise == "" {
-		return "【真实情况，不是演练】" + text
+		return "【真实情况，不是演练】" + text // "real, not an exercise"
 	}
 	return text
 }

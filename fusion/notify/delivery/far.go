@@ -10,10 +10,10 @@ import (
 )
 
 // farSites describes the members of the tree that aren't neighbours. A Reader reads it once, because a query for
-// a single such site decodes the tree and a roll.
+// a single such site decodes the whole tree and a site's signed list of its children.
 type farSites struct {
 	all     tree.Set
-	orphans tree.Set // former members, for which circulars wait
+	orphans tree.Set // sites below one that was revoked; their ops wait until they have a new parent
 	routes  tree.Routes
 	names   map[fusion.Site]string // nil until one is needed
 }
@@ -28,7 +28,7 @@ func (r *Reader) farSites() *farSites {
 		r.keepError(cmp.Or(err, routesErr, orphansErr))
 		r.far = &farSites{all: all, routes: routes}
 		for _, e := range orphans {
-			if e.Version > 0 {
+			if e.Version > 0 { // the entry for this site itself has no version
 				r.far.orphans.Add(e.Site)
 			}
 		}
@@ -40,14 +40,15 @@ func (r *Reader) farSites() *farSites {
 func (r *Reader) isCutOff(s fusion.Site) bool {
 	if r.isFar(s) {
 		next := r.far.routes.Next.Get(s)
-		// No route counts on a thin link before it has been tried.
+		// An untried thin link is missing from the routes, but isn't known to be down.
 		untried := r.live.Thin[next] && !r.far.routes.Reachable.Has(next)
 		return (!untried && !r.far.hasWayTo(s)) || r.live.CutOff[next]
 	}
 	return r.live.CutOff[s]
 }
 
-// hasWayTo reports whether letters go on to a site, maybe by a thin link further on that hasn't been tried.
+// hasWayTo reports whether the relay has a way to a site, even over an untried thin link further on. A way that is
+// only guessed, or needs somebody to carry a file, doesn't count.
 func (f *farSites) hasWayTo(s fusion.Site) bool {
 	return f.routes.Reachable.Has(s) || (f.routes.Open.Has(s) && !f.routes.Guessed.Has(s) && !f.routes.ByFiles.Has(s))
 }
@@ -69,7 +70,7 @@ func (r *Reader) siteName(s fusion.Site) string {
 	return r.far.names[s]
 }
 
-// SiteNames returns the names of the sites of some carriages.
+// SiteNames returns the names of the sites in a list of carriages. A carriage is a message's progress to one site.
 func SiteNames(v *state.View, list []state.Carriage) (map[fusion.Site]string, error) {
 	r, names := NewReader(v, Live{}), make(map[fusion.Site]string, len(list))
 	for _, c := range list {

@@ -38,6 +38,7 @@ func (l *list) addMessage(m state.Message) {
 			l.addRecipient(m, to)
 		}
 	}
+	// Where no person is listed who could sign, anybody's signature at that site is awaited.
 	if m.Sign && (len(l.people) == 0 || slices.ContainsFunc(m.To, l.isForDesks)) {
 		l.awaitSignaturesOfSites(m, slices.Collect(maps.Keys(l.sites)))
 	} else if m.Sign && len(l.sites) > 0 {
@@ -80,7 +81,8 @@ func (r *Reader) hasStandIn(m state.Message, to fusion.Number) bool {
 	})
 }
 
-// emptiedSites lists the sites that have a message, but whose people aren't back in its groups after a cut.
+// emptiedSites lists the sites that have a message, but have no members in one of its groups: those were removed
+// when the site was revoked, and none has been added again.
 func (l *list) emptiedSites(m state.Message) (sites []fusion.Site) {
 	for _, to := range m.To {
 		emptied, err := l.view.EmptiedSites(to, m.At)
@@ -196,7 +198,7 @@ func (l *list) addPerson(m state.Message, n fusion.Number) {
 	}
 }
 
-// withoutPage returns the progress of somebody whom at most a handset brings a message.
+// withoutPage returns the progress of a person who has no page open, so that only a text to a handset can reach them.
 func (l *list) withoutPage(m state.Message, n fusion.Number) progress {
 	if l.live.Texted == nil {
 		return unreachable(Offline)

@@ -9,8 +9,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// Order summarises an order. Its account says who was addressed and who has confirmed. Its message only adds how far
-// the words have come with the others, and with other sites.
+// Order summarises an order. Its list (see View.Account) says who was addressed and who has confirmed. Its message
+// only adds how far the text has come with the unconfirmed people, and with other sites.
 func (r *Reader) Order(o state.RollCall) (Summary, error) {
 	l := r.newList()
 	o, err := r.view.Account(o)
@@ -63,7 +63,7 @@ func (r *Reader) Order(o state.RollCall) (Summary, error) {
 	return s, err
 }
 
-// withPresentNumbers makes a merged person count once.
+// withPresentNumbers replaces the old number of a person who was merged into another unit, so they count once.
 func (l *list) withPresentNumbers(called []state.RollEntry) []state.RollEntry {
 	called = slices.Clone(called)
 	for i, e := range called {
@@ -115,7 +115,7 @@ func (l *list) keepOnly(account []state.RollEntry) {
 	maps.DeleteFunc(l.people, func(n fusion.Number, _ progress) bool { return !meant[n] })
 }
 
-// listOf returns the order with a list that has an ID, if there is one.
+// listOf returns the order with the given ID. A partner's order counts as not found, since its list is empty.
 func (r *Reader) listOf(id fusion.ID) (_ state.RollCall, found bool) {
 	if id.IsZero() {
 		return state.RollCall{}, false

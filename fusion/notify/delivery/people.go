@@ -37,6 +37,7 @@ func (r *Reader) readPerson(n fusion.Number) *person {
 	return &person{name: u.Label(), obstacle: Offline}
 }
 
+// partnerLooks reports whether a unit stands for a partner whose account has a page open.
 func (r *Reader) partnerLooks(u state.Unit) bool {
 	if !u.IsPartners() || r.live.Looks == nil {
 		return false

@@ -34,7 +34,7 @@ type Reader struct {
 	members    map[fusion.Number][]fusion.Number
 	former     map[fusion.Number][]state.FormerMember
 	sharers    map[fusion.Number][]fusion.Site
-	older      map[fusion.Number][]fusion.Site
+	older      map[fusion.Number][]fusion.Site // caches olderSharers
 	people     map[fusion.Number]*person
 	contacts   map[fusion.Number]contactInfo
 	users      map[string]fusion.Number

@@ -32,7 +32,7 @@ func (r *Reader) carriages(id fusion.ID, from fusion.Number, to []fusion.Number,
 	return list
 }
 
-// sitesWithout lists those sites of some numbers that have no carriage.
+// sitesWithout lists the other sites that share or own the numbers, but have no entry in carried.
 func (r *Reader) sitesWithout(carried []state.Carriage, numbers []fusion.Number) []fusion.Site {
 	listed := make(map[fusion.Site]bool, len(carried))
 	for _, c := range carried {
@@ -54,6 +54,7 @@ func (r *Reader) sitesOf(numbers []fusion.Number) (sites []fusion.Site) {
 	return slices.Compact(sites)
 }
 
+// olderSharers lists the sites that should share the groups, but need an upgrade or a new server first.
 func (r *Reader) olderSharers(numbers []fusion.Number) (sites []fusion.Site) {
 	for _, n := range numbers {
 		some, known := r.older[n]
@@ -71,6 +72,7 @@ func (r *Reader) olderSharers(numbers []fusion.Number) (sites []fusion.Site) {
 	})
 }
 
+// cutOutSites has a key for each revoked site. The value says whether the site still counts as a recipient.
 func (r *Reader) cutOutSites() map[fusion.Site]bool {
 	if r.cutOut == nil {
 		var err error
@@ -156,6 +158,7 @@ func (r *Reader) inTransit(item fusion.ID, s fusion.Site) progress {
 	return progress{state: Sent}
 }
 
+// newServerAt returns when we learned that a site's server was replaced, or 0.
 func (r *Reader) newServerAt(s fusion.Site) state.Millis {
 	if r.newServers == nil {
 		var err error

@@ -9,6 +9,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+// A thin link, such as Beidou, is so slow that a message may queue for many minutes although nothing is wrong.
+// This file tells such waiting from a failure.
+
 // Letter is a message, a warning or a report on its way to a neighbour.
 type Letter struct {
 	Item      fusion.ID
@@ -26,8 +29,8 @@ const (
 	Left
 )
 
-// Departures remembers the letters that have left by a thin link. A queue takes one back to repeat it, but a sender
-// must never read that it hasn't left. The zero value is ready for use.
+// Departures remembers the letters that have left by a thin link. A queue may take a letter back to repeat it, but
+// its sender must not see it change from "sent" back to "waiting". The zero value is ready for use.
 type Departures struct {
 	mu            sync.Mutex
 	recent, older map[Letter]bool
@@ -36,7 +39,7 @@ type Departures struct {
 // maxDepartures is more than a thin link carries in a day.
 const maxDepartures = 4096
 
-// Forward changes the queues' stages, so that none is behind what was seen before.
+// Forward remembers the letters that have left, and sets the stage of each remembered one to Left, in place.
 func (d *Departures) Forward(stages map[Letter]Stage) map[Letter]Stage {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -60,8 +63,8 @@ func (r *Reader) isAboutToQueue(c state.Carriage) bool {
 	return r.live.Thin[next] && r.live.Now-c.At < queueDelay && r.stageOf(c.Message, c.Site) == 0
 }
 
-// thinReceiptTimeout is receiptTimeout for a site beyond a thin link, across which no news of a cut comes. A card
-// returns the sum of the receipts once in ten minutes.
+// thinReceiptTimeout is receiptTimeout for a site beyond a thin link, where we don't hear of a broken link. A Beidou
+// terminal sends its count of receipts only once in ten minutes.
 const thinReceiptTimeout = state.Millis(15 * 60_000)
 
 // stageOf is 0 if an item depends on none of our thin links.
@@ -78,8 +81,8 @@ func (r *Reader) isBehindThinLink(s fusion.Site) bool {
 	return (r.live.Thin[cmp.Or(routes.Next.Get(s), s)] || r.far.hasWayTo(s)) && !routes.Fast.Has(s)
 }
 
-// isOverdue reports whether a site's receipt should have come. The way may look sound, but a leaf isn't told of far
-// cuts, and a site may be unable to show the message.
+// isOverdue reports whether a site's receipt should have come. A route that looks sound proves nothing: a site at
+// the bottom of the tree isn't told of distant broken links, and the other site may be unable to show the message.
 func (r *Reader) isOverdue(c state.Carriage) bool {
 	age := r.live.Now - c.At
 	if r.farSites().routes.Fast.Has(c.Site) {

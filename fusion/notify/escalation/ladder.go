@@ -52,6 +52,7 @@ func (l Ladder) Step(now time.Time, open []state.Climb) (due []Due, wait time.Du
 // counts from the alert's arrival here, which our own clock has measured.
 func (l Ladder) next(a state.Climb) (time.Time, bool) {
 	switch {
+	// LeftToParent: the parent gets the alert by a thin link, which further calls would only slow down.
 	case a.State != state.AlertRaised, a.LeftToParent && a.Stage+1 >= Parent:
 		return time.Time{}, false
 	case int(a.Stage) < len(l):
@@ -60,7 +61,8 @@ func (l Ladder) next(a state.Climb) (time.Time, bool) {
 			since = a.Came
 		}
 		at := time.UnixMilli(int64(since)).Add(l[a.Stage])
-		if !a.Matter().IsZero() { // our own carrier has waited at the desk already
+		// The system raised this alert for something that has waited at the desk, so the duty phones ring at once.
+		if !a.Matter().IsZero() {
 			at = at.Add(-l[DutyPhone-1])
 		}
 		return at, true

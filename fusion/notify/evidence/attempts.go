@@ -32,7 +32,8 @@ func attempts(people []personRow) LedgerTable {
 	})
 }
 
-// beforePeerWords matches the English with which a gateway introduces the other system's own words.
+// beforePeerWords matches the English with which a gateway introduces the other system's own words, such as
+// "sms refused: ". attemptNote replaces it by 对方答复 ("the other side answered").
 var beforePeerWords = regexp.MustCompile(`^\S+ (?:refused: |answered: |answered (\d{3} )|refused the packet with code )`)
 
 func attemptNote(a state.Attempt) string {

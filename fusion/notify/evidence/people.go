@@ -67,7 +67,7 @@ func (f *Facts) people(rows []personRow) LedgerTable {
 	})
 }
 
-// callsRung includes the calls that lost their line, which don't count for the rounds.
+// callsRung counts the calls that rang. It adds those that gave up their line while ringing, which r.Calls omits.
 func callsRung(r state.Recipient) int {
 	n := r.Calls - r.Unplaced
 	for _, a := range r.Attempts {
@@ -123,6 +123,7 @@ func (f *Facts) deputies() func(personRow) string {
 	}
 }
 
+// note writes a person's remarks: the obstacle, their reply, who took over calling, and attempts that aren't listed.
 func (f *Facts) note(r personRow) string {
 	outdated := len(r.Confirmed.Note) > 1 && r.Confirmed.Means == state.ByText && r.Answers.Moved.At > r.Confirmed.At
 	text := r.Last(state.ByText)

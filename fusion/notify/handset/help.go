@@ -39,8 +39,8 @@ func (o *Desk) alertOfKey(from, text string, lat, lon *float64) state.Alert {
 		Claims: o.cfg.By + " " + from, Key: true, Text: text, Lat: lat, Lon: lon}.Alert()
 }
 
-// pleaWithoutReader raises an alert for a stranger's text that waits for a dispatcher to exist, so that the site above
-// hears of it.
+// pleaWithoutReader raises an alert for a stranger's call for help while the site has no dispatcher to read it.
+// The alert escalates, so the site above hears of it.
 func (o *Desk) pleaWithoutReader(d draft) {
 	id := o.deliveryID(d.incoming).Derive("plea without a reader")
 	if raised, _ := state.Find(o.deps.Record, (*state.View).Used, id); !raised {
@@ -48,7 +48,7 @@ func (o *Desk) pleaWithoutReader(d draft) {
 	}
 }
 
-// typedSOS raises the alert for a text, unless that is done for a warning that they got.
+// typedSOS raises an alert for a text that calls for help, unless it has raised one already as a reply to a warning.
 func (o *Desk) typedSOS(id fusion.ID, d draft) {
 	if o.deps.RaisesHelp != nil && o.deps.RaisesHelp(d.from, d.text) {
 		return

@@ -23,7 +23,7 @@ type incoming struct {
 	// key is the same in each delivery of one text: its time, or the operator's ID. It is empty if there is none.
 	key     string
 	at      time.Time
-	firstID fusion.ID // from before the text was marked; zero: see idOf
+	firstID fusion.ID // the text's ID before TakeSpooled added words to it; zero: idOf computes the ID
 }
 
 func timedText(from, text string, at time.Time) incoming {
@@ -49,7 +49,7 @@ func (o *Desk) TakeText(ctx context.Context, from, text, id string, at time.Time
 
 func (o *Desk) take(ctx context.Context, x incoming) error {
 	confirmed, confirmErr := o.confirm(ctx, x)
-	if confirmed && reply.Read(x.text).Bare {
+	if confirmed && reply.Read(x.text).Bare { // it says nothing else, so no dispatcher needs to read it
 		o.markPresent(x.from)
 		return nil
 	}
@@ -81,7 +81,8 @@ func (o *Desk) draftOf(x incoming) draft {
 	return d
 }
 
-// say hands a known person's text to their inbox. A text that is about a warning confirms no order as well.
+// say posts a stranger's text, and hands a known person's text to their inbox. There it may confirm what was sent
+// to the handset, such as an order, unless it has answered a warning.
 func (o *Desk) say(ctx context.Context, d draft, isAboutWarning bool) error {
 	if d.writer == 0 {
 		return o.post(ctx, d, reply.Read(d.text))

@@ -8,8 +8,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/inbox"
 )
 
-// Later takes a text of a device that doesn't store texts, without waiting. It stays on the disk until the record
-// has it.
+// Later takes a text without waiting, for a device that can't keep it and offer it again. The text stays in a spool
+// on the disk until the record has it.
 func (o *Desk) Later(from, text string) { o.LaterText(from, text, "", time.Now()) }
 
 // LaterText is Later for a text that has an ID and a time.
@@ -32,7 +32,7 @@ func (o *Desk) TakeSpooled(ctx context.Context, s inbox.Spooled) error {
 	if s.ID != "" {
 		x.key = s.ID
 	}
-	if !help.IsSOS(s.Text) { // more words could hide it
+	if !help.IsSOS(s.Text) { // a late text gets "sent at …" in front, but that could hide an SOS
 		x.firstID, x.text = o.idOf(x), inbox.LateMark(s.At)+s.Text
 	}
 	return o.take(ctx, x)

@@ -11,7 +11,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// Both errors make the gateway keep the text and offer it again.
+// This error makes the gateway keep the text and offer it again.
 var (
 	errNoDispatcher = fusion.E(fusion.Busy, "no_position", "the site has no position or dispatcher yet to read the text")
 )

@@ -40,7 +40,7 @@ func (o *Desk) post(ctx context.Context, d draft, said reply.Meaning) error {
 	}
 	err = o.deps.Record.WriteOrHold(ctx, command.MessagePost, d.id, m)
 	// If the disk is full, a text that may call for help becomes an alert. Only an understood text is Routine.
-	inboxAlerts := d.writer != 0 && said.DistressWords
+	inboxAlerts := d.writer != 0 && said.DistressWords // then the writer's inbox raises the alert itself
 	if fusion.FaultOf(err) == fusion.Full && m.Precedence != fusion.Routine && !inboxAlerts && o.deps.RefusedPlea != nil {
 		o.deps.RefusedPlea(o.deliveryID(x), m)
 	}

@@ -32,7 +32,7 @@ type answer struct {
 	transmitting bool
 }
 
-// pressKey is equal for floor events of which the later says all that the earlier did.
+// pressKey identifies floor events that say the same, so that only the latest of them needs to stay queued.
 type pressKey struct {
 	unit, group          fusion.Number
 	net, name            string

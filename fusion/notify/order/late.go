@@ -11,8 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// An order stands after its calling has ended, and no node keeps its list. Confirmations then go straight to the
-// record, which also takes the signatures by itself.
+// An order still stands after its reminders have ended, but then no node keeps its list in memory. So a late press
+// is written straight to the record. The record counts late signatures by itself.
 
 const (
 	// latePressFor is how long a page asks for a confirmation. A later press answers something else.
