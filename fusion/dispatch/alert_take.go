@@ -31,7 +31,7 @@ func (x *Alerts) TakeOfCaller(ctx context.Context, a *Actor, caller fusion.Numbe
 	defer cancel()
 	open, _ := state.Look(x.commit.Record, (*state.View).OpenAlerts)
 	for _, alert := range open {
-		// A gateway's unit stands for many people.
+		// An alert for a text from outside has the gateway's unit, which stands for many people.
 		isCallers := alert.PersonInNeed() == caller && !strings.HasPrefix(alert.Device, state.OutsideText)
 		if isCallers && alert.State == state.AlertRaised {
 			_, _ = x.Take(ctx, a, x.newID(), state.AlertChange{ID: alert.ID})
@@ -39,8 +39,8 @@ func (x *Alerts) TakeOfCaller(ctx context.Context, a *Actor, caller fusion.Numbe
 	}
 }
 
-// Clear ends an alert with its result. Dispatchers may clear any. Other people may undo their own as long as
-// nobody has taken it. It is refused if the alert has a press that q doesn't know of.
+// Clear ends an alert with its result. Dispatchers may clear any. Other people may undo their own as long as nobody has
+// taken it. Clear is refused if the SOS key was pressed again since the last press that q names.
 func (x *Alerts) Clear(ctx context.Context, a *Actor, id fusion.ID, q state.AlertChange) (state.Alert, error) {
 	if err := x.mayClear(a, q.ID); err != nil {
 		return state.Alert{}, err
@@ -52,7 +52,7 @@ func (x *Alerts) Clear(ctx context.Context, a *Actor, id fusion.ID, q state.Aler
 	if !a.May(identity.TalkAnywhere) {
 		q.Presses = 1 // undoing one press must not end the next
 	}
-	if !upgraded { // the record can't check it yet
+	if !upgraded { // during a rolling upgrade the record can't compare the presses, so this node does
 		alert, _ := state.Find(x.commit.Record, (*state.View).Alert, q.ID)
 		if err := alert.CheckSeen(q); err != nil {
 			return state.Alert{}, err

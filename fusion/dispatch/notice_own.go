@@ -57,7 +57,8 @@ func (o *OwnNotices) OfEvent(v *state.View, e state.Event, unit fusion.Number) (
 	return o.One(v, c.Notice, unit)
 }
 
-// shared works on a copy of the memo, so that readers needn't wait for each other.
+// shared reads a notice through a cache, since thousands of recipients ask for the same one. It works on a copy of the
+// cache, so that readers needn't wait for each other.
 func (o *OwnNotices) shared(v *state.View, id fusion.ID) (state.Notice, error) {
 	var memo state.NoticeMemo
 	if last := o.last.Load(); last != nil {
@@ -115,7 +116,8 @@ func supersededCause(v *state.View, n state.Notice, unit fusion.Number) (state.N
 	return "", err
 }
 
-// addOrder names a call list's order, and adds a later one to its text.
+// addOrder links a call list to the order for which it calls people, if any. The text of a later order is added to the
+// description.
 func addOrder(v *state.View, x *OwnNotice, list state.Notice, unit fusion.Number) (err error) {
 	x.CallsOff = list.CallsOff
 	if x.Order, err = v.OrderOfCallList(list); err != nil || x.Order.IsZero() {

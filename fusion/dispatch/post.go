@@ -16,7 +16,7 @@ type Message struct {
 	To          []fusion.Number // groups, units or positions; for a phone, none means the duty room
 	Text        string
 	Attachments []state.Attachment
-	Precedence  fusion.Precedence // the zero value is the highest, so begin with Text
+	Precedence  fusion.Precedence // the zero value is the highest, so make a Message with the function Text
 	Lifetime    int               // seconds
 	Sign        bool              // recipients must sign for it
 	Age         int64             // milliseconds since it was written
@@ -25,7 +25,7 @@ type Message struct {
 	AboutReal bool
 	// Verdict replaces the verdict on Text, such as when a gateway has added its own words.
 	Verdict state.TextVerdict
-	Alerted bool // the caller sees to the alert, also if the message is refused
+	Alerted bool // the caller raises any alert itself, so Post raises none if the message is refused
 }
 
 // Text returns a routine message.
@@ -53,7 +53,9 @@ func (p *Poster) Post(ctx context.Context, a *Actor, id fusion.ID, q Message) (n
 	if err != nil {
 		return none, err
 	}
-	room := min(len(m.To), max(len(q.To), state.MaxRecipients)) // the record refuses a request that names too many
+	// compose may have added recipients (see withLeftOut). Those who don't fit into one message get copies below. The
+	// request's own recipients are never split, so that the record refuses a request that names too many.
+	room := min(len(m.To), max(len(q.To), state.MaxRecipients))
 	further := m.To[room:]
 	m.To = m.To[:room]
 	held, err := p.commit.Submit(ctx, a, id, command.MessagePost, m)
@@ -67,7 +69,7 @@ func (p *Poster) Post(ctx context.Context, a *Actor, id fusion.ID, q Message) (n
 	if err == nil && !held && posted.Recorded.By != a.User.Name {
 		return none, errIDTaken
 	}
-	for m.To = range slices.Chunk(further, state.MaxRecipients) { // copies for people whom its groups have left out
+	for m.To = range slices.Chunk(further, state.MaxRecipients) {
 		if _, err := p.commit.Submit(ctx, a, id.Derive("copy to "+m.To[0].String()), command.MessagePost, m); err != nil {
 			return none, err
 		}
@@ -172,9 +174,10 @@ func MayAddress(v *state.View, a *Actor, to fusion.Number) error {
 	return err
 }
 
-// FollowMerges replaces recipients whose entry was merged, as in an answer to an earlier message.
+// FollowMerges replaces, in place, each number whose entry was merged into another with the present number. An answer
+// to an earlier message may still name the old one.
 func (p *Poster) FollowMerges(to []fusion.Number) {
-	_ = p.commit.Record.View(func(v *state.View) error { // after a failure they are named as revoked
+	_ = p.commit.Record.View(func(v *state.View) error { // after a failure the old numbers stay, which are revoked
 		for i, n := range to[:min(len(to), state.MaxRecipients)] {
 			to[i] = v.CurrentNumber(n)
 		}

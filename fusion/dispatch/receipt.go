@@ -42,8 +42,8 @@ func (r *Receipts) ForMessage(
 	})
 }
 
-// ReadAtDesk gives a dispatcher's receipt for a text that waits for any of them. It is their position's if the text
-// went there.
+// ReadAtDesk marks as read a text that waits for any dispatcher. The receipt is in the name of the actor's position,
+// unless the actor has none or the text is addressed to their unit.
 func (r *Receipts) ReadAtDesk(ctx context.Context, a *Actor, id, message fusion.ID) error {
 	m, err := Read(r.commit.Record, (*state.View).Message, message)
 	if err != nil {

@@ -26,13 +26,13 @@ func OnlyAdministers(u state.User) bool {
 }
 
 // MayReadCodesOf reports whether the actor may read the codes of an invitation that a user has made. A separate
-// administrator reads only its own, since only their making is listed for the audit administrator.
+// administrator may read only those of their own invitations, since the audit administrator sees who made these.
 func (a *Actor) MayReadCodesOf(author string) bool {
 	return !a.Unapproved && (!a.Separated || !OnlyAdministers(a.User) || author == a.User.Name)
 }
 
-// checkSeparation checks each command of an actor, also those of imports. Shutting somebody out needs no
-// approval.
+// checkSeparation refuses a command that would let an administrator listen (mixes), or that gives somebody access
+// without approval. Shutting somebody out needs no approval. Every command is checked, also those of imports.
 func (a *Actor) checkSeparation(t command.Type, payload any) error {
 	if !a.Separated {
 		return nil

@@ -16,13 +16,13 @@ type Visibility struct {
 	Groups map[fusion.Number]bool // groups that it may join
 	Former []state.FormerMember   // groups whose urgent messages it still gets
 	Helped []fusion.Number        // people whom it was sent to help
-	// Formerly are the numbers under which it was self-named. Other merged entries keep their messages to
-	// themselves.
+	// Formerly are the actor's earlier numbers as a self-named person, which were merged into its unit. It sees their
+	// messages, but not those of other merged entries.
 	Formerly []fusion.Number
 
 	// These are zero unless the actor is self-named.
-	Arrival  state.Arrival
-	WarnedBy []fusion.Number // open groups
+	Arrival  state.Arrival   // when it enrolled; it sees little from before
+	WarnedBy []fusion.Number // open groups that it may not join, but whose orders and flash messages it gets
 }
 
 // MayJoin reports whether the actor may join a group.
@@ -156,8 +156,8 @@ func (vis *Visibility) Mailboxes() []fusion.Number {
 // A team's code may be forwarded to anybody. So self-named people see only their own groups, from their
 // enrolment on.
 
-// stillUrgent is how long before an enrolment an urgent message may have come: its sender counts the newcomer
-// too.
+// stillUrgent is how long before an enrolment an urgent message may have come and still be shown, since its sender
+// counts the newcomer among the recipients.
 const stillUrgent = state.Millis(30 * 60e3)
 
 func (vis *Visibility) cameInTimeFor(m state.Message) bool {
@@ -194,9 +194,9 @@ func (vis *Visibility) SeesRollCall(r state.RollCall) bool {
 // maxListOnPhone limits the entries that a phone gets again with each change of an order.
 const maxListOnPhone = state.MaxRolled
 
-// OwnOrder gives the part of an order that everybody on its list may see: the order and their own entry.
-// A leader's phone sees the whole list, so that they know who is still missing. Of too long a list it gets no
-// part, from which it would count wrongly.
+// OwnOrder gives the part of an order that everybody on its list may see: the order and their own entry. A leader's
+// phone sees the whole list, so that they know who is still missing. If the list is too long, the leader gets only
+// their own entry too, since a partial list would give wrong counts.
 func (vis *Visibility) OwnOrder(r state.RollCall) (state.RollCall, bool) {
 	i := slices.IndexFunc(r.Called, func(e state.RollEntry) bool {
 		return e.Unit != 0 && e.Unit == vis.Unit.Number && e.Net == "" // an entry with a net is a radio user

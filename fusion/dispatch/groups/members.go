@@ -6,8 +6,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// Plan finds all members, and the alert's group or a free number. repeated is true if this request has
-// made the group before.
+// Plan works out a temporary group and its members, but stores nothing. g is the group that q.Alert has already, or
+// else a new one with a free number. repeated is true if this request has made the group before.
 func (t *Temporaries) Plan(
 	by *dispatch.Actor, id fusion.ID, q Temporary,
 ) (g state.Group, units []fusion.Number, repeated bool, err error) {
@@ -60,7 +60,7 @@ func (t *Temporaries) Plan(
 	return g, units, repeated, err
 }
 
-// membersOf lists the units that a request names, each once, and the actor where it belongs to them.
+// membersOf lists the units that a request names, each once. It usually adds the actor too.
 func membersOf(v *state.View, by *dispatch.Actor, q Temporary) ([]fusion.Number, error) {
 	seen := make(map[fusion.Number]bool)
 	var out []fusion.Number
@@ -70,7 +70,8 @@ func membersOf(v *state.View, by *dispatch.Actor, q Temporary) ([]fusion.Number,
 			out = append(out, n)
 		}
 	}
-	if !q.Partial && len(q.Below) == 0 { // in a group without members, each site must sign for an order
+	// With q.Below the actor is left out: if the group has no members, each site must sign for an order to it.
+	if !q.Partial && len(q.Below) == 0 {
 		add(by.Unit.Number)
 	}
 	for _, n := range q.Units {
@@ -95,7 +96,8 @@ func membersOf(v *state.View, by *dispatch.Actor, q Temporary) ([]fusion.Number,
 			add(n)
 		}
 	}
-	// A dispatcher can do without a membership, and is no helper.
+	// With q.Partial the actor joins only if there is room, since a dispatcher can talk without being a member. The
+	// actor stays out of an alert's group, whose members are the helpers.
 	if q.Partial && len(out) < state.MaxMembersAtOnce && q.Alert.IsZero() {
 		add(by.Unit.Number)
 	}

@@ -27,13 +27,13 @@ func (w *stepWork) confer() (err error) {
 	if len(w.units) == 0 {
 		return errNobody
 	}
-	units := slices.DeleteFunc(slices.Clone(w.units), fusion.Number.InBook)
+	units := slices.DeleteFunc(slices.Clone(w.units), fusion.Number.InBook) // these have only a mobile: see ring
 	x, running := w.runningConference(w.step.Step.Title)
 	q := calls.ConferenceRequest{Name: plan.Title(w.step), Units: units, Sites: w.sitesOf(units)}
 	if !running {
 		x, err = w.steps.Conferences.Open(w.ctx, w.actor, w.id, q)
 	}
-	// Other sites ring their people for a call, and not for the opening.
+	// Other sites ring their people only for the act "call", so even a new conference needs that act if it is shared.
 	if err == nil && len(units) > 0 && (running || len(q.Sites) > 0) {
 		b := w.steps.Commit.Batch(w.actor, w.id.Derive("calls"))
 		b.AddMembers(x.Group, units)
@@ -52,8 +52,8 @@ func (w *stepWork) confer() (err error) {
 	return nil
 }
 
-// sitesOf lists the other sites of some people. An exercise stays here, since a conference doesn't carry its
-// mark.
+// sitesOf lists the other enrolled sites of some people, and notes as missing those that exceed the limit. It lists
+// none in an exercise, since a conference doesn't carry the exercise's mark.
 func (w *stepWork) sitesOf(units []fusion.Number) (sites []fusion.Site) {
 	if w.step.Exercise != "" {
 		return nil

@@ -29,8 +29,8 @@ func (w *stepWork) noteRecipients(called []fusion.Number) {
 	}
 }
 
-// textAndCall starts a call list for those of the step's people who have no connected page. It returns whom
-// the list is for. If the record refuses it, the step goes on and its delivery names them.
+// textAndCall starts a call list for those of the step's people who have no connected page, and returns them. If the
+// record refuses the list, the step goes on without it, and its delivery status shows who wasn't reached.
 func (w *stepWork) textAndCall(title string, confirm bool) ([]fusion.Number, error) {
 	id := w.id.Derive("notice")
 	live, err := w.steps.Reach()
