@@ -47,7 +47,8 @@ func (s *survey) pastEnd() []Item {
 	return []Item{it}
 }
 
-// alert tells a caller that a dispatcher has taken or cleared the alert, and their group also of its start.
+// alert returns an alert's item, and whether the person is to get it. The caller is told when a dispatcher takes or
+// clears the alert; their group and helpers are also told of its start. Each stage has its own item ID.
 func (s *survey) alert(x state.Alert) (Item, bool) {
 	it := Item{Kind: Alert, ID: x.ID, Exercise: x.Exercise, Urgent: true, Waits: true, Alert: &x}
 	if s.isOwnAlert(x) {
@@ -62,7 +63,7 @@ func (s *survey) alert(x state.Alert) (Item, bool) {
 	it.Group, it.Text = x.Group, fmt.Sprintf(textOthersAlert, name, x.Text)
 	concerns := func(x state.Alert) bool { return s.vis.Groups[x.Group] || slices.Contains(s.vis.Helped, x.Unit) }
 	switch {
-	case !x.Into.IsZero():
+	case !x.Into.IsZero(): // a later press continues it in another alert: tell those who won't hear of that one
 		next, _ := s.v.Alert(x.Into)
 		it.ID, it.Text = x.ID.Derive("moved"), fmt.Sprintf(textOthersAlertMoved, name)
 		return it, concerns(x) && !concerns(next)

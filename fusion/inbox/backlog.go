@@ -7,6 +7,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+// The backlog is the ordinary messages that a device has missed while it was away. A mailbox is the messages from or to
+// one number: a unit, a position or a group.
+
 const (
 	pageSize   = 200
 	maxCounted = 1000 // waiting messages of one group that are counted
@@ -42,7 +45,8 @@ func (s *survey) backlog() (news []Item) {
 	return append(news, waiting[left:]...)
 }
 
-// readMailbox goes back through a group until a whole page has nothing that waits. It reads all of the person's own.
+// readMailbox returns a mailbox's waiting messages, the newest first. In a group it stops at a page in which nothing
+// waits, or at maxCounted. The person's own mailboxes are read back to Lifetime.
 func (s *survey) readMailbox(n fusion.Number) (list []Item) {
 	f := state.MessageFilter{With: n, Since: s.v.Ago(Lifetime, s.now), Limit: pageSize}
 	for {
@@ -75,6 +79,7 @@ func (s *survey) readLate(n fusion.Number) (list []Item) {
 	return list
 }
 
+// ordinary returns a message's item, and whether it belongs in the backlog. Pressing messages are left to heededItems.
 func (s *survey) ordinary(m state.Message) (Item, bool) {
 	if it, read := s.readPlea(m); read {
 		it.Urgent = false // it comes again at each log-in
@@ -87,7 +92,7 @@ func (s *survey) ordinary(m state.Message) (Item, bool) {
 	return it, it.Waits
 }
 
-// readPlea tells a writer that a dispatcher has seen their call for help, or their text to the duty room.
+// readPlea returns the news that a dispatcher has read the person's own plea, or their text to the duty room.
 func (s *survey) readPlea(m state.Message) (Item, bool) {
 	isOwn := s.vis.IsOwn(m.From) && m.At >= s.device.Since
 	if !isOwn || !m.ReadAtDesk() || m.Expired || m.Keep || (m.Unclear != nil && !m.DutyRoom) {

@@ -12,8 +12,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// Call raises an alert. After an error the alert sounds at this node, and Device.Keep has it. That of a device that
-// has ended is marked as unverified.
+// Call raises an alert. After an error the alert still sounds at this node, and Device.Keep goes on trying to store it.
+// If the device has lost its access (see hasEnded), its alert is marked as unverified.
 func (b *Inbox) Call(ctx context.Context, q dispatch.Alert) (Outcome, error) {
 	return b.call(ctx, b.service.deps.NewID(), q)
 }
@@ -62,7 +62,8 @@ func (b *Inbox) callUnverified(id fusion.ID, q dispatch.Alert) (raised bool) {
 	return true
 }
 
-// teamOf keeps a further call from a rescue's group in the caller's team, which waits for news.
+// teamOf returns the group that is told of a call for help. If the person calls again from the group that was made for
+// their rescue, that is the group of their first alert, since this team waits for news.
 func (s *survey) teamOf(group fusion.Number) fusion.Number {
 	rescue, _ := s.v.Group(group)
 	if first, err := s.v.Alert(rescue.Alert); err == nil && s.isOwnAlert(first) && s.vis.Groups[first.Group] {

@@ -9,7 +9,7 @@ import (
 // byText is the author of what a device without a user does.
 const byText = "text reply"
 
-// Carrier returns the Person for a unit that has a handset or a mobile at a gateway.
+// Carrier returns the Person for a unit that carries a handset or a mobile, and is reached through a gateway.
 func (s *Service) Carrier(unit fusion.Number, gateway string) Person {
 	return s.As(func(v *state.View) (*dispatch.Actor, error) {
 		return dispatch.ForUnit(v, unit, byText, fusion.ID{}.Derive(gateway), "")
@@ -30,8 +30,8 @@ func listener(unit fusion.Number, groups ...fusion.Number) *dispatch.Visibility 
 	return vis
 }
 
-// OpenIn lists what no chatter may bury among the messages to a group or a unit, the oldest first. It is for a reader
-// who gives no receipts, such as a partner.
+// OpenIn lists the open orders, flash messages and messages to be confirmed of a group or a unit, the oldest first. It
+// is for a reader who gives no receipts, such as a partner.
 func OpenIn(v *state.View, to fusion.Number, now state.Millis) ([]Item, error) {
 	s := new(Reader).survey(v, listener(0, to), Device{Only: to}, now)
 	return s.finish(s.heededItems())

@@ -13,6 +13,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+// This file decides which item a typed 收到 ("received") confirms. The text may name the item by its three-digit code,
+// as in 收到 123. Without a code it is a bare word, and the device's Proof decides.
+
 // asked is an item that waits for a confirmation, with what is known of its way to the device.
 type asked struct {
 	Item
@@ -40,14 +43,15 @@ func (b *Inbox) unconfirmed(sent []Sent) (list []asked, _ error) {
 
 func wasSent(x asked) bool { return x.place >= 0 }
 
-// isOwn leaves out the texts for other groups: nobody is urged to confirm those.
+// isOwn reports whether an item was sent and is meant for this person. Nobody is urged to confirm other groups' texts.
 func isOwn(x asked) bool { return wasSent(x) && !x.sent.ForOthers }
 
-// confirm confirms the item that the text means, if it is a confirmation. It reports whether that is confirmed now.
+// confirm confirms the item that the text means, if it is a confirmation, and reports whether that item is confirmed.
+// It also adds the answer, which tells the person if nothing was confirmed, and which item still waits.
 func (t *typed) confirm(ctx context.Context) bool {
 	proof := t.box.device.Proof
 	confirms := t.said.Confirms
-	if proof == ByButton || !t.said.Acknowledges { // 正在巡查 alone may be about anything
+	if proof == ByButton || !t.said.Acknowledges { // 正在巡查 ("patrolling") alone may be about anything
 		return false
 	}
 	list, err := t.box.unconfirmed(t.Sent)
@@ -59,7 +63,7 @@ func (t *typed) confirm(ctx context.Context) bool {
 	switch {
 	case found && confirms:
 		return t.sign(ctx, meant.Item, others)
-	case found: // the person may believe that it has confirmed
+	case found: // the text says "received" but isn't wholly understood, so it confirms nothing
 		t.outcome.answer(Attention, textNothingConfirmed+t.box.reminder(slices.Insert(others, 0, meant)))
 	case err != nil: // the text becomes a message, which a dispatcher reads
 		t.outcome.answer(Attention, textNothingConfirmed)

@@ -9,8 +9,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// UrgentSince returns, for some of the site's people, the orders, flash messages and untaken alerts that came since a
-// time and still wait. It reads only the inboxes of those to whom any of these went, and each long list once.
+// UrgentSince returns, by unit, the orders, flash messages and untaken alerts that came since a time and still wait.
+// asked selects the units. To stay cheap for a large site, it reads only the inboxes of those items' recipients.
 func (r *Reader) UrgentSince(
 	v *state.View, since state.Millis, asked func(fusion.Number) bool, d Device, now state.Millis,
 ) (map[fusion.Number][]Item, error) {

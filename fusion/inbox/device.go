@@ -22,7 +22,7 @@ const (
 type Device struct {
 	Proof Proof
 	Means state.Medium // how receipts for notices have come
-	// Gateway is its name in an exercise, whose items it gets only if it takes part. Empty: it gets them all.
+	// Gateway names its gateway. It gets an exercise's items only if that gateway takes part. Empty: it gets them all.
 	Gateway string
 	Backlog int          // ordinary messages that it is sent when it returns; 0: none, and no past news
 	Thin    bool         // of its groups' messages it gets only orders, flash messages and those to be confirmed
@@ -34,13 +34,13 @@ type Device struct {
 	// Net is the unit of the radio system that it writes through. Its confirmation counts for that system too.
 	Net fusion.Number
 
-	// Keep tries an alert until it is stored, and doesn't wait: escalation.Alarms.RaiseOf. It may be nil if the
-	// device repeats its call by itself.
+	// Keep retries an alert in the background until it is stored, as escalation.Alarms.RaiseOf does. It may be nil if
+	// the device repeats its call by itself.
 	Keep func(device, key string, alert func() state.Alert)
 }
 
-// Guest is the gate of a partner's device. Such a device has in its inbox only what is addressed to itself. Its
-// gateway passes what is disclosed to Inbox.Show.
+// Guest limits what a partner's device may see and write. Such a device has in its inbox only what is addressed to
+// itself. Its gateway passes the items that are disclosed to the partner to Inbox.Show.
 type Guest interface {
 	// Mask hides the numbers in a writer's name.
 	Mask(name string) string
@@ -52,9 +52,9 @@ type Guest interface {
 	AlertGroup(wanted fusion.Number) fusion.Number
 }
 
-// How long messages stay open after they came to this site, on every device. An order stays open while it stands, its
-// call-off until those who got the order have it, and a message that names the person until they have it, if it is
-// flash, or have confirmed it. A message's own lifetime may end it sooner.
+// How long messages stay open after they came to this site, unless their own lifetime is shorter. These stay longer: an
+// order while it stands; its call-off until those who got the order have it; a flash message that names the person
+// until it is delivered; and a message that names them and asks for a confirmation until they give it.
 const (
 	Lifetime       = state.Millis(24 * 3600e3) // ordinary messages, and news
 	UrgentLifetime = state.Millis(72 * 3600e3) // a group's flash messages, and its messages to be confirmed

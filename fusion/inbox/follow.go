@@ -15,8 +15,8 @@ import (
 // maxRefusals limits the refused messages that wait for a slow device.
 const maxRefusals = 64
 
-// Follow yields what waits, and then what the record brings, until ctx ends. An item may come again, so pass each
-// batch to Show. With an error comes what could be read. Follow goes on after it, unless the device has ended.
+// Follow yields the items that wait, and then those of each new event, until ctx ends. An item may come again, so pass
+// each batch to Show. An error comes with the items that could be read, and ends Follow only if hasEnded holds.
 func (b *Inbox) Follow(ctx context.Context) iter.Seq2[[]Item, error] {
 	return func(yield func([]Item, error) bool) {
 		var running sync.WaitGroup
@@ -48,9 +48,10 @@ func (b *Inbox) Follow(ctx context.Context) iter.Seq2[[]Item, error] {
 	}
 }
 
-// reading is done only when the device is ready for its result, which is then up to date.
+// reading is a deferred query. It runs only when the device is ready for its result, which is then up to date.
 type reading func() ([]Item, error)
 
+// hasEnded reports whether an error means that the device has lost its access, as when its user is disabled.
 func hasEnded(err error) bool { return err != nil && fusion.FaultOf(err) == fusion.NotAllowed }
 
 func (b *Inbox) followRecord(ctx context.Context, out chan<- reading) {
@@ -80,13 +81,14 @@ func (b *Inbox) followRecord(ctx context.Context, out chan<- reading) {
 	}
 }
 
-// Waiting is Open without what only stands.
+// Waiting is Open without the items that the person has dealt with, such as a confirmed order that still holds.
 func (b *Inbox) Waiting() ([]Item, error) {
 	list, err := b.Open()
 	return Waiting(list), err
 }
 
-// mayConcern only saves work. An order's list changes with each confirmation.
+// mayConcern cheaply rules out events that can't give an item. It skips the changes of an order that the device was
+// shown already, since the order's list changes with each confirmation.
 func (b *Inbox) mayConcern(e state.Event) bool {
 	switch x := e.Data.(type) {
 	case state.Message, state.Alert, state.Concerned:

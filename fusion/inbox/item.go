@@ -20,7 +20,7 @@ const (
 	Message              // also the call-off of an order
 	Order                // an order to evacuate
 	Notice               // a warning, a call list, or a request to stand in
-	RollCall             // the person is asked to answer, or is told what the list has
+	RollCall             // the person is asked to answer, or is told whether their answer was noted
 	Alert                // somebody else's call for help
 )
 
@@ -50,15 +50,15 @@ type Item struct {
 	Confirm   bool // it waits for the person's confirmation
 	Confirmed bool
 
-	Later     []Later // what may have overtaken it: the newest MaxLater, the oldest first
+	Later     []Later // the newest MaxLater orders and flash messages that followed it, the oldest first
 	MoreLater bool    // Later leaves some out
 	Late      bool    // the device was shown a newer text before it
 	// FromBackup says that the site has lost what followed it, such as its call-off, which the person may have got.
 	FromBackup bool
 
 	ForOthers bool        // a gateway sets it if the device is in none of its groups just now
-	Marked    bool        // it has crossed to or from a partner, so its text says if it is flash or an order
-	VoiceNote bool        // it has speech, of which a text-only device gets only word
+	Marked    bool        // Text itself says that it is flash or an order, as between partners
+	VoiceNote bool        // it has recorded speech, which a text-only device only mentions
 	Files     int         // its other attachments
 	AllClear  bool        // it says that a warning is over
 	Replaces  []fusion.ID // the warning's earlier notices
@@ -76,10 +76,10 @@ type Item struct {
 // IsMessage reports whether somebody has written it to the person: it is a message or an order.
 func (it Item) IsMessage() bool { return it.Kind == Message || it.Kind == Order }
 
-// Pressing reports whether no limit may keep it from a device.
+// Pressing reports whether an item is urgent or waits for a confirmation. No limit may keep such an item from a device.
 func (it Item) Pressing() bool { return it.Urgent || it.Confirm }
 
-// Code returns three digits for an item. A person who repeats them has it, even if their device can't prove that.
+// Code returns an item's three digits. By repeating them a person proves that they have got this very item.
 func (it Item) Code() string { return codeOf(it.ID) }
 
 func codeOf(id fusion.ID) string { return strconv.Itoa(100 + int(crc32.ChecksumIEEE(id[:])%900)) }

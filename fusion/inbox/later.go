@@ -11,6 +11,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+// After a cut link, texts arrive in any order, and an old "go back" could read as the latest word. So an item names the
+// orders and flash messages that were written after it: they may have "overtaken" it.
+
 // MaxLater limits the later texts that an item names.
 const MaxLater = 5
 
@@ -37,7 +40,7 @@ func laterOf(it Item) Later {
 	return l
 }
 
-// canBeOvertaken holds for what may send people somewhere, or back.
+// canBeOvertaken reports whether an item may tell people to leave or to return: it is a message or an all-clear.
 func (it Item) canBeOvertaken() bool { return it.At != 0 && (it.IsMessage() || it.AllClear) }
 
 // canOvertake holds for orders and flash messages. A teammate's call for help and a text from outside correct nothing.
@@ -46,14 +49,14 @@ func (it Item) canOvertake() bool {
 	return it.IsMessage() && it.Urgent && !it.ForOthers && !fromField
 }
 
-// follower returns it as a text that counts for all of the person's earlier ones.
+// follower converts l for state.Overtakers. IsOwn lets it overtake the person's earlier texts in any group.
 func (l Later) follower() state.Follower {
 	m := state.Message{ID: l.ID, Order: l.Order, CallsOff: l.callsOff, At: l.At, Seq: l.seq, Text: l.Text,
 		Exercise: l.exercise}
 	return state.Follower{Message: m, IsOwn: true}
 }
 
-// overtakers visits the indexes of those that may have overtaken it, the newest first.
+// overtakers visits the indexes of the followers that may have overtaken the item, the newest first.
 func (it Item) overtakers(oldestFirst []state.Follower) iter.Seq[int] {
 	return state.Overtakers(state.Message{ID: it.ID, Order: it.Order, At: it.At, Seq: it.seq(), Text: it.Text,
 		Exercise: it.Exercise, To: it.Groups}, oldestFirst)
@@ -87,6 +90,7 @@ func (s *survey) addLater(oldestFirst []Item) {
 	}
 }
 
+// belongsTo reports whether messages to a number are meant for the person. In an open group that takes a membership.
 func (s *survey) belongsTo(n fusion.Number) bool {
 	g, err := s.v.Group(n)
 	if err != nil || !g.Open {

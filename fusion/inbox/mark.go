@@ -16,6 +16,8 @@ var errUnrecorded = fusion.E(fusion.CutOff, "unrecorded", "the record doesn't ha
 // Mark records how far an item has come: Delivered, Read or Signed. It returns nil only if the record has that, or
 // if the item takes no such receipt.
 func (b *Inbox) Mark(ctx context.Context, it Item, reached state.ReceiptState) error {
+	// onlyNamed: a text-only device merely mentions a voice note, which isn't a delivery. byList: the person has no
+	// message of this order to sign for, so they confirm on the order's list.
 	onlyNamed := it.VoiceNote && reached < state.Signed && b.device.Proof != ByButton
 	byList := it.Kind == Order && it.Message == nil && it.Confirm && reached == state.Signed
 	if onlyNamed || (it.Message == nil && it.Notice == nil && !byList) {
@@ -40,14 +42,14 @@ func (b *Inbox) Mark(ctx context.Context, it Item, reached state.ReceiptState) e
 		return b.confirmOnList(ctx, a, it.Order, state.RollEntry{Unit: it.Recipient, How: how})
 	}
 	x := state.ReceiptChange{Message: it.ID, Recipient: it.Recipient, State: reached}
-	if _, err = services.Receipts.ForMessage(ctx, a, id, x); ticked { // the list has it, though a radio system can't sign
+	if _, err = services.Receipts.ForMessage(ctx, a, id, x); ticked { // ignore err: a radio system can't sign
 		return nil
 	}
 	return err
 }
 
-// tickOff notes on an order's list that the proof is only a typed reply. It goes before the signature, which would
-// count as more. It reports whether the list has taken it.
+// tickOff confirms on an order's list "by text", and reports whether that worked. It must precede the signature, which
+// the list would show as stronger proof than a reply whose sender's number can be faked.
 func (b *Inbox) tickOff(ctx context.Context, a *dispatch.Actor, order fusion.ID) bool {
 	const patience = 5 * time.Second
 	entries, err := read(b, func(s *survey) (entries []state.RollEntry, _ error) {
@@ -67,8 +69,7 @@ func (b *Inbox) tickOff(ctx context.Context, a *dispatch.Actor, order fusion.ID)
 	return b.confirmOnList(ctx, a, order, entries...) == nil
 }
 
-// confirmOnList ticks entries off. During a rolling upgrade it stores the whole list, as a desk at another node does.
-// That fails once the calling has ended.
+// confirmOnList marks entries of an order's list as confirmed.
 func (b *Inbox) confirmOnList(
 	ctx context.Context, a *dispatch.Actor, order fusion.ID, entries ...state.RollEntry,
 ) error {
@@ -76,7 +77,8 @@ func (b *Inbox) confirmOnList(
 	return committer.Propose(ctx, a, id, command.OrderConfirm, state.OrderConfirmation{Order: order, Entries: entries})
 }
 
-// markNotice reads a confirmation back, since a batch of findings also succeeds when the record skips one.
+// markNotice records a receipt for a notice. It reads a confirmation back, since Receipts.ForNotice also succeeds when
+// the record skips the receipt.
 func (b *Inbox) markNotice(ctx context.Context, a *dispatch.Actor, id fusion.ID, reached state.ReceiptState) error {
 	receipts, means, unit := b.service.deps.Dispatch.Receipts, b.device.Means, a.Unit.Number
 	switch {

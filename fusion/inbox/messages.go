@@ -9,7 +9,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// gets reports whether a message is for the person. A dispatcher sees many more.
+// gets reports whether a message is for the person and this kind of device. Seeing it isn't enough: dispatchers see
+// all.
 func (s *survey) gets(m state.Message) bool {
 	isMailbox := func(n fusion.Number) bool { return slices.Contains(s.mailboxes, n) }
 	tooOrdinary := s.device.Thin && !m.MustBeHeeded() && !slices.ContainsFunc(m.To, s.vis.IsOwn)
@@ -45,8 +46,9 @@ func (s *survey) message(m state.Message) Item {
 	return it
 }
 
-// enough returns the receipt after which an item no longer waits. A page gets an urgent one without anybody looking.
-// An Outbox's device sends no receipts, so a delivery was to another one, which may lie at home.
+// enough returns the receipt that ends an item's wait: Delivered, or in two cases Read. A page receives an urgent item
+// even if nobody looks at it. And an Outbox's device sends no receipts, so Delivered came from another device of the
+// person, which may lie at home.
 func (s *survey) enough(it Item) state.ReceiptState {
 	if (it.Urgent && s.device.Proof == ByButton) || s.had != nil {
 		return state.Read
@@ -54,8 +56,8 @@ func (s *survey) enough(it Item) state.ReceiptState {
 	return state.Delivered
 }
 
-// progress returns the person's number that has come least far with a message. For a group's message, the receipt
-// of a console's position counts as well as that of its unit.
+// progress returns the person's receipt state for a message, and the number that it counts for. If the message names
+// both their unit and their position, the lower state counts. For a group's message the higher one does.
 func (s *survey) progress(m state.Message) (recipient fusion.Number, reached state.ReceiptState) {
 	stateOf := func(n fusion.Number) state.ReceiptState {
 		r, _ := s.v.Receipt(m.ID, n) // there may be none
@@ -94,8 +96,8 @@ func (s *survey) address(it *Item, to []fusion.Number) {
 	}
 }
 
-// heeded returns the person's messages that no chatter may bury, the oldest first. Those that name the person are
-// read from ownSince on.
+// heeded returns the person's orders, flash messages and messages to be confirmed, the oldest first. Those to their
+// groups are read from since on, and those that name the person from ownSince on.
 func (s *survey) heeded(since, ownSince state.Millis) (list []state.Message) {
 	seen := make(map[fusion.ID]bool)
 	for _, n := range s.mailboxes {
@@ -119,7 +121,7 @@ func byTime(a, b state.Message) int {
 
 // heededItems returns the orders that stand, and the flash messages and messages to be confirmed that wait.
 func (s *survey) heededItems() []Item {
-	list, settled := s.standingOrders()
+	list, settled := s.standingOrders() // settled: orders that need no further item
 	messages := s.withOlderOwed(s.heeded(max(s.v.Ago(UrgentLifetime, s.now), s.from), s.from))
 	for _, m := range messages {
 		if !m.CallsOff.IsZero() {
@@ -131,6 +133,7 @@ func (s *survey) heededItems() []Item {
 			continue
 		}
 		it := s.message(m)
+		// An old message stays open only if it needs a confirmation, calls off an order that the person got, or isOwed.
 		isOpen := it.Waits && (it.Confirm || !s.isOld(it) || s.hadItsOrder(m) || s.isOwed(m))
 		if it.Kind == Order {
 			isOpen = !settled[it.Order] && s.stands(&it)
@@ -155,7 +158,7 @@ func (s *survey) ofMessageEvent(m state.Message) (Item, bool) {
 	if it, read := s.readPlea(m); read {
 		return it, true
 	}
-	if isChange := m.Expired || m.Keep || m.ReadAtDesk(); isChange || !s.gets(m) {
+	if isChange := m.Expired || m.Keep || m.ReadAtDesk(); isChange || !s.gets(m) { // a changed message isn't new
 		return Item{}, false
 	}
 	it := s.message(m)

@@ -9,6 +9,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+// An order is stored in two parts, either of which may come first or be missing: a message with its text, and a list (a
+// state.RollCall) of who must confirm it. An order "stands" while people must obey it, even if they have confirmed.
+
 // orderOf returns the order whose text a message is, or zero. A partner's order is named by its message.
 func (s *survey) orderOf(m state.Message) fusion.ID {
 	if m.Order.IsZero() && m.Precedence == fusion.Flash && notify.IsPartnersOrder(s.v, m) {
@@ -17,7 +20,8 @@ func (s *survey) orderOf(m state.Message) fusion.ID {
 	return m.Order
 }
 
-// standingOrders returns the orders that stand for the person, however old. known also has those that they gave.
+// standingOrders returns the orders that stand for the person, however old. known has the IDs of all orders that were
+// looked at, including those without an item, such as the person's own.
 func (s *survey) standingOrders() (list []Item, known map[fusion.ID]bool) {
 	known = make(map[fusion.ID]bool)
 	for r, err := range s.v.StandingOrdersOf(cmp.Or(s.device.Only, s.vis.Unit.Number), s.now) {
@@ -35,7 +39,8 @@ func (s *survey) standingOrders() (list []Item, known map[fusion.ID]bool) {
 	return list, known
 }
 
-// order returns a list's item. Somebody on the list gets it even if its message is lost, or no longer theirs to see.
+// order returns the item for an order's list, and whether the person gets it. The order's giver doesn't. Somebody on
+// the list gets it even if its message is lost or hidden from them.
 func (s *survey) order(r state.RollCall) (Item, bool) {
 	for _, id := range state.OrderMessageIDs(r.ID) {
 		if m, err := s.v.Message(id); err == nil && s.vis.IsOwn(m.From) {
@@ -55,7 +60,7 @@ func (s *survey) order(r state.RollCall) (Item, bool) {
 	return it, (listed || slices.Contains(r.To(), s.device.Only)) && s.device.Guest == nil
 }
 
-// stands reports whether an order's message still holds, and adds what its list knows.
+// stands reports whether an order still holds. It also marks the item as confirmed if the order's list says so.
 func (s *survey) stands(it *Item) bool {
 	r, there, err := s.v.RollCall(it.Order)
 	if !s.ok(err) || !there { // a partner's order
@@ -131,7 +136,8 @@ func (s *survey) entry(r state.RollCall) (_ state.RollEntry, listed bool) {
 	return state.RollEntry{}, false
 }
 
-// ofListEvent also brings an order whose message came first, and only now turns out to be one.
+// ofListEvent returns the item for a changed roll-call or order. A message that came before its list is thus shown
+// again as an order. If the message is still to come, its own event brings the item.
 func (s *survey) ofListEvent(r state.RollCall) (Item, bool) {
 	if !r.IsOrder() {
 		return s.rollCall(r)
@@ -156,7 +162,7 @@ func (s *survey) rollCalls() (list []Item) {
 	return list
 }
 
-// rollCall asks a listed person to answer, and then says what the list has.
+// rollCall returns the item that asks a person to answer a roll-call, or later says whether their answer was noted.
 func (s *survey) rollCall(r state.RollCall) (Item, bool) {
 	e, listed := s.entry(r)
 	it := Item{Kind: RollCall, ID: r.ID, At: r.Start, Exercise: r.Exercise, Waits: true}

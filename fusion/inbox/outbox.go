@@ -26,13 +26,13 @@ type Outbox struct {
 	lanes map[string]*lanes // by addressee
 }
 
-// lanes has the texts that the gateway is sending to an addressee. Only one of each kind waits there, so that no
-// queue overflows, a new order waits for one urgent text at most, and a text is worded when its turn has come.
+// lanes has the texts that the gateway is sending to an addressee: at most one urgent and one other. So no queue
+// overflows, a new order waits for one urgent text at most, and a text is worded only when its turn has come.
 type lanes struct {
 	urgent, other *leaving
-	turn          int  // counts the changes of the two
-	saidLeftOut   bool // the last other text was the line about older ones
-	answered      bool // since its last text, it has been told that a reply has confirmed nothing
+	turn          int  // counts the changes of urgent and other
+	saidLeftOut   bool // the last other text was the line that counts left-out messages
+	answered      bool // since the last text, the addressee was told that a reply confirmed nothing
 }
 
 // leaving is a text that the gateway has.
@@ -57,7 +57,7 @@ func NewOutbox(m Memory, log *slog.Logger) *Outbox {
 // Offer sends an addressee's next texts. One goroutine calls it, now and then, and only while the gateway is up.
 // With an error it has sent what could be read.
 func (o *Outbox) Offer(b *Inbox, to string, send Send) error {
-	// A text that ends while the record is read would look unsent, with its lane free.
+	// Read the lanes first. Otherwise a text that leaves while the record is read would look unsent, and go twice.
 	before := o.lanesOf(to)
 	if err := b.service.record.View(o.changes.catchUp); err != nil {
 		return err
@@ -68,7 +68,7 @@ func (o *Outbox) Offer(b *Inbox, to string, send Send) error {
 	delete(o.idle, to)
 	due, err := read(b, func(s *survey) ([]Item, error) {
 		due, err := o.due(s, to)
-		if err == nil { // a text that is sent now changes the turn
+		if err == nil { // if a text is sent below, the turn changes, which makes this note invalid
 			o.idle[to] = idle{o.changes.last, before.turn, append(s.mailboxes, s.vis.Unit.Number)}
 		}
 		return due, err
@@ -93,7 +93,8 @@ func (o *Outbox) Outcomes(to string, limit int) (left map[fusion.ID]bool) {
 	return o.sent().latest(to, limit)
 }
 
-// withdrawUnlessIn keeps an order from leaving after its call-off. A card's queue may take half an hour.
+// withdrawUnlessIn takes a text out of the gateway's queue unless it is still due, so that an order doesn't leave after
+// its call-off. A Beidou card's queue may take half an hour.
 func (x *leaving) withdrawUnlessIn(due []Item) {
 	isDue := slices.ContainsFunc(due, func(it Item) bool { return it.ID == x.ID })
 	if !isDue && x.withdraw != nil && !x.withdrawn.Swap(true) {
@@ -114,10 +115,9 @@ func (o *Outbox) due(s *survey, to string) ([]Item, error) {
 	}))
 }
 
-// isPast reports whether a pressing message is from before an outbox began. Another node or an earlier release has
-// probably sent it, and an order of such a release may have been stopped as a mistake. Twice is better than not at
-// all, so a message is never past while an ordinary one of its age would be sent. One that names the person is past
-// only if it is a mere flash message, and old.
+// isPast reports whether to skip a pressing message from well before the outbox began, since another node or an earlier
+// release has probably sent it. Twice is better than not at all, so these are still sent: an order that is open or
+// holds until its call-off, a message younger than Lifetime, and one that names the person, unless it is an old flash.
 func (s *survey) isPast(it Item, began state.Millis) bool {
 	const takeover = state.Millis(30 * 60e3)
 	if !it.Pressing() || it.hereSince() >= began-takeover {
@@ -134,7 +134,7 @@ func (s *survey) isPast(it Item, began state.Millis) bool {
 	return s.ok(err) && (it.Message == nil || isOldFlash || !slices.ContainsFunc(it.Message.To, s.vis.IsOwn))
 }
 
-// nextUrgent lets what is new pass a backlog, and old orders pass old messages. Render marks what was overtaken.
+// nextUrgent picks the next urgent text: those of the last hour first, then older orders, then older messages.
 func nextUrgent(oldestFirst []Item, now state.Millis) (_ Item, found bool) {
 	const fresh = state.Millis(3600e3)
 	rank := func(it Item) int {
@@ -153,8 +153,8 @@ func nextUrgent(oldestFirst []Item, now state.Millis) (_ Item, found bool) {
 	return slices.MinFunc(list, func(a, b Item) int { return cmp.Compare(rank(a), rank(b)) }), true
 }
 
-// nextOther takes what must be confirmed first. It doesn't count older texts twice in a row, or steady chatter would
-// leave room for nothing else.
+// nextOther picks the next text that isn't urgent, and prefers one that must be confirmed. It never picks the line that
+// counts left-out messages twice in a row, or steady chatter would leave room for nothing else.
 func nextOther(oldestFirst []Item, saidLeftOut bool) (_ Item, found bool) {
 	list := dispatch.Filter(oldestFirst, func(it Item) bool { return !it.Urgent && (it.LeftOut == 0 || !saidLeftOut) })
 	if len(list) == 0 {

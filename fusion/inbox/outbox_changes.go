@@ -49,7 +49,7 @@ func (c *changes) catchUp(v *state.View) error {
 	return nil
 }
 
-// spare reports whether nothing has changed for an addressee since a reading.
+// spare reports whether an addressee's inbox needn't be read again, since no event has concerned it since x was noted.
 func (c *changes) spare(x idle) bool {
 	isTouched := func(n fusion.Number) bool { return c.numbers[n] > x.event }
 	return c.everyone <= x.event && x.event <= c.last && !slices.ContainsFunc(x.numbers, isTouched)

@@ -18,7 +18,7 @@ func (o *Outbox) LastSent(to string) time.Time {
 	return last
 }
 
-// Say is Inbox.Say for a text that was written at a time, by a device that gets the texts of some addressees. Air time
+// Say is Inbox.Say for a device that gets the texts of the addressees in to; at is when its text was written. Air time
 // is scarce, so there is an answer only for somebody who may wrongly believe that they have confirmed.
 func (o *Outbox) Say(
 	ctx context.Context, b *Inbox, in Incoming, at time.Time, to ...string,
@@ -29,6 +29,7 @@ func (o *Outbox) Say(
 		from = at.Add(-onAirFor)
 	}
 	sent, crosses := o.answerable(to, from, at)
+	// The text can confirm only what is in in.Sent. Without a code, that is set only if no other text can be meant.
 	if code != "" || (!crosses && o.lastTextWaits(b, to)) {
 		in.Sent = sent
 	}
@@ -56,8 +57,8 @@ func (o *Outbox) lastTextWaits(b *Inbox, addressees []string) bool {
 	return !slices.ContainsFunc(newest, func(x Sent) bool { return b.Reminder([]Sent{x}) == "" })
 }
 
-// answerable lists what was sent since a time, or is leaving now. crosses says that the writer may or may not have
-// had one of these when writing.
+// answerable lists the texts that a reply may mean: those sent since from, and those leaving now that need a
+// confirmation. crosses says that one of them hadn't left when the reply was written, so the two may have crossed.
 func (o *Outbox) answerable(addressees []string, from, written time.Time) (sent []Sent, crosses bool) {
 	for _, to := range addressees {
 		l := o.lanesOf(to)

@@ -33,7 +33,7 @@ const (
 
 func (o *Outcome) answer(tone Tone, text string) { o.Answers = append(o.Answers, Answer{tone, text}) }
 
-// NotSent answers a text that a gateway has no room for. A text for which IsPlea holds goes to Inbox.Call instead.
+// NotSent answers a text that a gateway has no room for. A text for which help.MayBe holds goes to Inbox.Call instead.
 func NotSent(text string) Answer { return Answer{Failed, textNotSent + excerpt(text)} }
 
 // HeldRefused tells a writer that a held message won't be sent after all.

@@ -12,7 +12,8 @@ import (
 // MaxOutsideText limits the octets of a text from outside. It leaves room for the gateway's label.
 const MaxOutsideText = state.MaxText - 4*state.MaxName
 
-// lateAfter is more than the error of a clock whose signatures operators accept.
+// lateAfter is the age from which a text counts as late. A wrong clock can't explain so much: SMS operators refuse
+// requests that are signed with such a clock.
 const lateAfter = 20 * time.Minute
 
 // LateMark returns the words that precede a text which has waited long, and none for any other. They also keep it

@@ -43,7 +43,8 @@ func (r *Reader) visibilityOf(v *state.View, unit fusion.Number) (*dispatch.Visi
 	return r.viewer.Of(v, a)
 }
 
-// survey is one reading for one person. It goes on after an error, since a part is better than nothing.
+// survey is one reading of the record for one person and device. Its methods, in several files, each find one kind of
+// item. It keeps the first error and goes on, since a partial inbox is better than none.
 type survey struct {
 	v          *state.View
 	vis        *dispatch.Visibility
@@ -91,8 +92,8 @@ func levelOf(it Item) fusion.Precedence {
 	return fusion.Routine
 }
 
-// passesFence keeps an exercise from the gateways that take no part. It goes by the time too, since an earlier
-// exercise may have had the same name. News of the person's own call for help always passes.
+// passesFence reports whether the device may get an item: an exercise's items go only to gateways that take part. The
+// time counts too, since an earlier exercise may have had the same name. News of the person's own call always passes.
 func (s *survey) passesFence(it Item) bool {
 	if it.Exercise == "" || s.device.Gateway == "" || it.Kind == News {
 		return true

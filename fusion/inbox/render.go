@@ -12,9 +12,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// Render returns an item as a text-only device shows it. heading is the writer or group that the device wouldn't
-// show by itself; see Item.Heading. A text that is too long loses its quotations first, then its end, but no mark.
-// A thin device gets no quotations. Cautions come first, since a short display cuts the end off.
+// Render returns an item as a text-only device shows it. heading names the writer or group; see Item.Heading. A text
+// that is too long, or for a thin device, gets a short caution in place of the quoted later texts. If it is still too
+// long, its own words are cut, but never a mark. Cautions come first, since a short display cuts the end off.
 func (d Device) Render(it Item, heading string, now state.Millis) string {
 	if it.ForOthers {
 		heading += textForOthers
@@ -121,7 +121,7 @@ func timeNote(it Item, now state.Millis) (note string) {
 	return note
 }
 
-// quoteLater ends every text that quotes an item, since a chat's last line reads as what holds now.
+// quoteLater quotes the texts that followed an item. They go last, since people take a chat's last line as current.
 func quoteLater(it Item) (text string) {
 	const length = 150
 	if it.MoreLater && len(it.Later) > 0 {

@@ -91,7 +91,8 @@ func (t *typed) alertAndPost(ctx context.Context) (Outcome, error) {
 	return t.outcome, err
 }
 
-// answersRollCall reports whether a roll-call waits for the person. It reads their messages, so the text must be one.
+// answersRollCall reports whether a roll-call waits for the person. A roll-call finds its answers among the messages,
+// so even a bare confirmation must then be posted.
 func (t *typed) answersRollCall() bool {
 	waits, err := read(t.box, func(s *survey) (bool, error) {
 		return slices.ContainsFunc(t.Sent, func(x Sent) bool {
@@ -121,8 +122,9 @@ func (t *typed) refusal(err error) Answer {
 	return NotSent(t.Text)
 }
 
-// post makes the text a message. The duty room gets a copy of what may say where a caller is, and of a reservation
-// beside a code, which an order's list doesn't show.
+// post stores the text as a message. The duty room gets a copy if the writer has an open alert, since the text may say
+// where they are, or if a coded confirmation says more, which an order's list wouldn't show. A possible call for help
+// that can't go to its recipients goes to the duty room instead.
 func (t *typed) post(ctx context.Context) error {
 	calling := t.box.isCalling()
 	if (calling || t.said.DistressWords) && t.isBarred() {
@@ -161,7 +163,7 @@ func (t *typed) write(ctx context.Context, id fusion.ID, to []fusion.Number) err
 		err = guest.Post(ctx, to, t.Text)
 	default:
 		q := dispatch.Text(slices.Clone(to), t.Label+t.Text)
-		if q.Alerted = t.said.DistressWords; t.Label != "" {
+		if q.Alerted = t.said.DistressWords; t.Label != "" { // the label must not affect the verdict
 			q.Verdict = state.VerdictOf(t.said, t.said.HasFigure)
 		}
 		var posted dispatch.Added[state.Message]

@@ -34,7 +34,7 @@ type shown struct {
 	order    []fusion.ID // the keys of versions, the oldest first
 	sent     []Sent
 	newest   state.Millis
-	flashes  []Later      // the record lacks those that are held, or only disclosed
+	flashes  []Later      // the newest orders and flash messages; the record lacks held or disclosed ones
 	calledAt state.Millis // of the device's last call for help
 }
 
@@ -44,15 +44,15 @@ type version struct {
 	forOthers bool
 }
 
-// Show returns those of some items that the device hasn't been shown in these words, and remembers them. The caller
-// sends them in this order, and before the result of the next call.
+// Show returns the items that the device hasn't been shown yet with this wording, and remembers them. The caller sends
+// them in this order, and before the result of the next call.
 func (b *Inbox) Show(items ...Item) (lines []Line) {
 	x := &b.shown
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	places := make(map[fusion.ID]int)
 	for _, it := range items {
-		// Word of an earlier alert's end would read as that of the new one.
+		// News that an earlier alert has ended would read as if the device's new call for help had ended.
 		if outdated := it.pastEnd && it.At < x.calledAt; outdated {
 			continue
 		}
@@ -89,9 +89,10 @@ func (x *shown) add(it Item) (isNew, again bool) {
 	return true, old != nil
 }
 
-// place notes what the device has shown before an item, though it is newer.
+// place fills in an item's Late and Later from the newer texts that the device was shown before it. It also remembers
+// the item, for older ones that are still to come.
 func (x *shown) place(it Item) Item {
-	const crossing = state.Millis(3000) // by so much, ordinary texts cross all the time
+	const crossing = state.Millis(3000) // texts that are out of order by less than this don't count as late
 	if !it.canBeOvertaken() || it.ForOthers {
 		return it
 	}
@@ -120,7 +121,7 @@ func (x *shown) withFlashes(it Item) Item {
 	return it
 }
 
-// quoteLater is for an answer that quotes an item.
+// quoteLater quotes the texts that followed an item, including those that only this session knows.
 func (x *shown) quoteLater(it Item) string {
 	x.mu.Lock()
 	defer x.mu.Unlock()

@@ -17,8 +17,8 @@ import (
 
 // Limits of a Spool, in texts.
 const (
-	ManySpooled = 256    // from here on, those of one sender are joined
-	maxSpooled  = 10_000 // from here on, the oldest of the least urgent makes room
+	ManySpooled = 256    // with so many waiting, one sender's texts are joined into one
+	maxSpooled  = 10_000 // with so many waiting, the oldest of the least urgent texts is dropped
 )
 
 const (
@@ -107,8 +107,8 @@ func (s *Spool) Serve(gateway string, take TakeSpooled) {
 	jobs.Poke(s.added)
 }
 
-// Add keeps a text without waiting, since a radio's speech comes the same way. kept is called once the text is on
-// a disk, and may be nil.
+// Add keeps a text. It never waits, since its caller may also carry a radio's speech. kept is called once the text is
+// on a disk, and may be nil.
 func (s *Spool) Add(x Spooled, kept func()) {
 	x.Text = fusion.Shorten(Printable(x.Text), MaxOutsideText)
 	e := newSpoolEntry(x)
