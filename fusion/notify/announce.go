@@ -22,7 +22,8 @@ const FlashMark = "【特急】"
 
 var errOrderFollowed = fusion.E(fusion.Conflict, state.OrderFollowed, "the group got an order to evacuate meanwhile")
 
-// announce speaks a notice in a group. An all-clear gives way to a later order, which it would seem to take back.
+// announce speaks a notice in a group. An all-clear is skipped or cut off if the group has got an order to evacuate
+// since, because it would seem to take that order back.
 func (s *Sender) announce(ctx context.Context, a *attempt, group fusion.Number, x Speech) ([]fusion.Number, error) {
 	if a.notice.Kind != state.WarningCancelled {
 		return s.deps.Means.Announcer.Announce(ctx, a.id, group, x)
@@ -48,7 +49,8 @@ func (s *Sender) announce(ctx context.Context, a *attempt, group fusion.Number, 
 	return heard, err
 }
 
-// orderFollowed reports whether a group has got an order since a notice came. An exercise's holds no real one back.
+// orderFollowed reports whether a group has got an order since a notice came. An exercise's order doesn't count for a
+// real notice.
 func (s *Sender) orderFollowed(n state.Notice, group fusion.Number) (found bool) {
 	_ = s.deps.Record.View(func(v *state.View) error { // the next check tries again
 		for m, err := range v.MessagesToHeed(group, n.At) {

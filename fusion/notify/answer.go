@@ -14,6 +14,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
+// An answer is what a recipient says beyond "received": that they are at their post, need help, or have moved so many
+// people (a "figure"). This file records answers that come by text or by a telephone's keys. A "row" is a person's
+// entry in one notice's list of recipients.
+
 // maxQuoted limits the octets of a text that an alert repeats.
 const maxQuoted = 600
 
@@ -72,11 +76,11 @@ func (s *Sender) rowsFor(number string, said reply.Meaning) ([]listedPerson, err
 	})
 }
 
-// answersOutlast is how long after its end a warning takes texts: floods and final figures come after the rain.
+// answersOutlast is how long an ended warning still takes answers, since floods and final figures come after the rain.
 const answersOutlast = 24 * time.Hour
 
-// answerableRows lists a writer's rows in open notices, or else in the real one that they got last. A named
-// hazard without an open warning adds its last one.
+// answerableRows lists the rows that a text answers: the writer's rows in open notices, or else in the last real notice
+// that has just ended. If the text names a hazard that has no open warning, that hazard's last warning is added.
 func answerableRows(v *state.View, units []fusion.Number, named []reply.Warning, now time.Time) ([]listedPerson, error) {
 	open, err1 := v.OpenNotices()
 	rows, err2 := writerRows(v, units, open)
@@ -159,8 +163,8 @@ func (s *Sender) writeAnswer(ctx context.Context, p listedPerson, said state.Sta
 		state.Answering{Notice: p.notice.ID, Unit: p.Unit, Said: said, Means: by})
 }
 
-// takeKeys makes a call's keys count when they are pressed, since this node may not live to the call's end.
-// unspoken reports that the call lacks its text; the record then judges the key 1 with the call's outcome.
+// takeKeys sets a call's callbacks so that each key is recorded at once, since this node may fail before the call ends.
+// If unspoken reports that the text wasn't read out, the key 1 (confirm) is left to be judged with the call's outcome.
 func (s *Sender) takeKeys(ctx context.Context, call *Call, a *attempt, r state.Recipient, unspoken func() bool) {
 	p, how := listedPerson{notice: a.notice, Recipient: r}, "电话按键求助，请回电 "+cmp.Or(call.Digits, r.Unit.String())
 	call.Confirmed = func() {
@@ -187,7 +191,8 @@ func (s *Sender) takeKeys(ctx context.Context, call *Call, a *attempt, r state.R
 	}
 }
 
-// statementFor returns what a text says for one of its writer's rows.
+// statementFor returns what a text says for one of its writer's rows. It says nothing for a row unless that belongs to
+// the same exercise as rows[0], the notice that was sent last, or both are real.
 func statementFor(said reply.Meaning, p listedPerson, rows []listedPerson) (own state.Statement) {
 	if p.notice.Exercise != rows[0].notice.Exercise {
 		return own
@@ -203,8 +208,9 @@ func statementFor(said reply.Meaning, p listedPerson, rows []listedPerson) (own 
 	return own
 }
 
-// Counted tells the desk where the record has a text's figures, after Replied. The mark is empty only for a text
-// without a figure. leftOver says that a figure wasn't counted, so that a dispatcher must enter it.
+// Counted returns a note for the dispatchers on which of a text's figures Replied has recorded, such as 已计入：暴雨 35
+// 人 ("counted: rainstorm, 35 people"). The note is empty only for a text without a figure. leftOver says that a figure
+// wasn't counted, so that a dispatcher must enter it.
 func (s *Sender) Counted(number, text string) (mark string, leftOver bool) {
 	said := reply.Read(text)
 	if !said.HasFigure {

@@ -8,6 +8,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+// A figure is the number of moved people in a reply, as in 山洪转移35人 ("flash flood: 35 moved"). This file decides
+// for which of the writer's warnings it counts. A row is the writer's entry in one warning; rows[0] was sent last.
+
 // isNamed reports whether a reply's name for a warning fits a part of a notice.
 func isNamed(n state.Notice, part int, named reply.Warning) bool {
 	if !n.Kind.Warns() {
@@ -39,12 +42,13 @@ func figureFor(figures []reply.Figure, p listedPerson, rows []listedPerson) int 
 	return i
 }
 
-// countsUnnamed reports whether a figure counts for a warning that it doesn't name. A figure for one hazard is no total
-// for another. But storms' warnings ask to clear the zones of floods and landslides, which often have no warning.
+// countsUnnamed reports whether a figure counts for a warning that it doesn't name. A figure for another hazard
+// doesn't, except that one for floods or landslides counts for a rainstorm or typhoon: such a warning asks to clear
+// those zones, which often have no warning of their own.
 func countsUnnamed(f reply.Figure, p listedPerson, rows []listedPerson) bool {
 	falls := f.People < p.Answers.Moved.Value
 	if f.Hazard == "" {
-		return !p.severalCounts && !(f.Grows && falls) // a growing total that falls continues another count
+		return !p.severalCounts && !(f.Grows && falls) // a lower 累计 ("so far") must belong to another count
 	}
 	isStorm := warnedOf("暴雨")(p) || warnedOf("台风")(p)
 	comesWithStorms := slices.Contains([]string{"山洪", "地质", "洪水", "内涝"}, f.Hazard)

@@ -168,7 +168,8 @@ func (s *Sender) superviseCall(ctx context.Context, a *attempt, p *person) {
 // deadAfter is how long a node must be out of reach before its attempts are given up.
 const deadAfter = 10 * time.Second
 
-// orphaned reports whether nobody will end an attempt: this node doesn't know it any more, or its node is dead.
+// orphaned reports whether nobody will end an attempt: this node has forgotten it, or its node is dead. It also notes
+// when a node was first missed. Only the leader declares another node dead.
 func (s *Sender) orphaned(id fusion.ID, node string) bool {
 	if node == s.deps.Node {
 		s.mu.Lock()

@@ -8,10 +8,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// Batcher commits findings together. While one command is under way, the next one fills, so a single finding
-// doesn't wait and thousands take few commands.
+// Batcher commits findings (news about recipients, such as receipts) together. While one command is under way, the next
+// one fills, so a single finding doesn't wait and thousands take few commands.
 type Batcher struct {
-	// Rest follows a batch with several findings. More are likely to come, and each command syncs the disks.
+	// Rest is a pause after a batch of several findings: more are likely to come, and each command syncs the disks.
 	Rest time.Duration
 
 	write     func(context.Context, state.Findings) error

@@ -161,7 +161,8 @@ func (s *shortlist) add(c plannedCall) {
 	}
 }
 
-// planCalls returns the calls for the free lines.
+// planCalls returns the most urgent due calls that fit the free lines. It also updates the figures behind Waiting and
+// WaitsForLine, and the limit of lines that this round's claims carry.
 func (s *Sender) planCalls(v *state.View, now time.Time) ([]plannedCall, error) {
 	underWay, err := v.NoticeCalls()
 	best := shortlist{lines: min(s.cfg.Lines-len(underWay), state.MaxFindings)}
@@ -234,7 +235,8 @@ func (s *shortlist) limitToOutsideLines(outside int) (calls []plannedCall) {
 	return calls
 }
 
-// freeOutsideLines counts claims, since a claimed call is dialled only when its speech is ready.
+// freeOutsideLines returns how many more mobiles can be called. A call takes its line from its claim on, although it is
+// dialled only when its speech is ready.
 func (s *Sender) freeOutsideLines(underWay []state.NoticeCall) int {
 	if s.deps.Means.OutsideLines == nil {
 		return s.cfg.Lines
@@ -306,7 +308,7 @@ func (s *Sender) call(ctx context.Context, a *attempt, c plannedCall, recording 
 	if p.call.Outcome != state.AttemptPostponed {
 		p.postponed = 0
 	}
-	countsAsTry := p.postponed >= maxPostponed // or the deputy would never be called
+	countsAsTry := p.postponed >= maxPostponed // endless postponing would keep the deputy from being called
 	call := Call{ID: a.id, Unit: a.unit, Digits: c.digits, Ring: s.cfg.Ring,
 		Speech: Speech{Text: SpokenText(n, p.Part), Recording: recording, Level: n.Level(), Exercise: n.Exercise}}
 	if released(n, p.Recipient) {

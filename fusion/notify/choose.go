@@ -125,7 +125,7 @@ type chooser struct {
 	now     time.Time
 	named   map[fusion.Number]bool
 	earlier map[fusion.Number]priorState
-	revoked []resident     // or deleted; an order misses them, so its call list names them too
+	revoked []resident     // revoked or deleted people who haven't confirmed the order; they are called too
 	lost    []state.Notice // earlier messages whose lists a restore has lost
 }
 
@@ -187,8 +187,8 @@ func WorksHere(last state.Fix, now time.Time) bool {
 	return last.At != 0 && now.Sub(time.UnixMilli(int64(last.At))) < 24*time.Hour
 }
 
-// meansGuest reports whether a notice is for a partner's unit: it names it, or follows one that listed it. A real
-// public warning also is, if the unit works here and may be in its area.
+// meansGuest reports whether a notice may be for a partner's unit: the notice names it, or an earlier message listed
+// it, or the notice is a real public warning and the unit works here. recipient then checks the area.
 func (c *chooser) meansGuest(p resident) bool {
 	if c.named[p.Unit] || c.earlier[p.Unit].listed {
 		return true
@@ -213,13 +213,14 @@ func (c *chooser) readNamed(v *state.View) error {
 	return c.readOrdered(v)
 }
 
-// readOrdered adds to an order's call list everybody whom the order misses, also those who joined or left since.
+// readOrdered adds to an order's call list everybody who hasn't confirmed the order, also those who have joined or left
+// its groups since. It does nothing for other notices.
 func (c *chooser) readOrdered(v *state.View) error {
 	order, _, err := v.OpenOrderOf(c.notice)
 	if !order.IsOrder() {
 		return err
 	}
-	c.duty = dutyroster.Now{} // nobody can withdraw in another's place
+	c.duty = dutyroster.Now{} // ignore the duty roster: nobody can evacuate in another's place
 	if m, err := v.Message(order.Message); err == nil {
 		delete(c.named, m.From) // the giver may be a member
 	}
@@ -248,7 +249,8 @@ func (c *chooser) readRevoked(v *state.View, order state.RollCall) error {
 	return err
 }
 
-// readEarlier reads the lists of all earlier messages: an update may be replaced before it has reached everybody.
+// readEarlier fills c.earlier and c.lost from the warning's earlier messages, the latest first. It reads all of them,
+// since an update may be replaced before it has reached everybody.
 func (c *chooser) readEarlier(v *state.View) error {
 	site, err := v.Site()
 	if err != nil {
@@ -305,7 +307,7 @@ func unitsWithTAK(v *state.View) (map[fusion.Number]bool, error) {
 	return units, err
 }
 
-// toldColour is no colour for somebody who was told that they are outside the area.
+// toldColour returns the colour that a notice gave a person, or none if they got it only for an earlier message's sake.
 func toldColour(n state.Notice, r state.Recipient) warning.Colour {
 	if r.Why == state.GotEarlier {
 		return warning.NoColour

@@ -9,7 +9,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// issuerAhead is how far an issuer's clock may be ahead of one that counts for its warning.
+// This site's clock may be wrong, and must not end a warning early. So whether a warning is in force is judged by the
+// clock of the site that wrote it, or, if that is unknown, by any clock that this node knows.
+
+// issuerAhead is how long before a warning's date a clock may stand and still count: the issuer's may run ahead.
 const issuerAhead = time.Hour
 
 // knownTimes is what the clocks that may count for a warning show now.
@@ -50,7 +53,8 @@ func (d Deps) knownTimes(n state.Notice, age time.Duration) knownTimes {
 // writtenBySite reports whether a site's clock has dated a warning, and not a foreign issuer's.
 func writtenBySite(n state.Notice) bool { return n.Warning.ID.Identifier == n.ID.String() }
 
-// inForce returns the earliest time by which a warning is in force. If the issuer's clock is known, no other counts.
+// inForce reports whether any clock shows a time at which a warning is in force, and returns the earliest such time. If
+// the issuer's clock is known, no other counts.
 func (k knownTimes) inForce(n state.Notice) (time.Time, bool) {
 	times := slices.Clone(k.issuer)
 	if len(times) == 0 {
@@ -63,7 +67,7 @@ func (k knownTimes) inForce(n state.Notice) (time.Time, bool) {
 	if t := slices.MinFunc(times, time.Time.Compare); t.Sub(k.own).Abs() > clocks.Tolerance || !inSpan(n, k.own) {
 		return t, true
 	}
-	return k.own, true // it has no error of reading
+	return k.own, true // the clocks agree, and our own is read more exactly
 }
 
 // pastEnd reports whether a clock that counts has reached a warning's end.
@@ -75,8 +79,8 @@ func (k knownTimes) pastEnd(n state.Notice) bool {
 	return past(k.own) || slices.ContainsFunc(k.others, past)
 }
 
-// writtenAt returns when a warning was written, by its issuer's clock. A site never dates an update before the message
-// that it replaces, whose clock may have been ahead.
+// writtenAt returns when a warning was written, by its issuer's clock. Its start is used if its date may be too late: a
+// site never dates an update before the message that it replaces, whose clock may have been ahead.
 func writtenAt(n state.Notice) time.Time {
 	sent, effective := n.Warning.ID.Sent, n.Part(0).Period.Effective
 	misdated := (writtenBySite(n) && n.Kind == state.WarningUpdated) || !sent.Before(n.Warning.End())
