@@ -89,8 +89,8 @@ func (r *room) openLocalBurst(s *seat, info voice.Info) *liveBurst {
 	return r.openBurst(s, info, s.leg.Format().ID, thisNode, time.Now())
 }
 
-// asRecorded gives a radio without a unit its site's number 0000, as an alert gets it. Sites exchange a recording by
-// the site of its talker.
+// asRecorded returns info as it is recorded. A radio without a unit gets its site's number 0000, as in an alert,
+// because sites exchange a recording by the site in its talker's number.
 func (r *room) asRecorded(info voice.Info) voice.Info {
 	if info.Talker == 0 && info.Net != "" {
 		info.Talker = fusion.NewNumber(cmp.Or(info.Site, r.exchange.deps.Site), 0)
@@ -263,7 +263,8 @@ func (r *room) applyHold(s *seat) {
 	}
 }
 
-// yieldsToRealSpeech reports whether a radio that takes no part in an exercise interrupts a burst.
+// yieldsToRealSpeech reports whether the burst belongs to an exercise, and may be interrupted from a gateway that takes
+// no part in it. An emergency or a flash override is never interrupted that way.
 func (b *liveBurst) yieldsToRealSpeech() bool {
 	return b.info.Exercise != "" && !b.info.Emergency && b.info.Precedence != fusion.FlashOverride
 }

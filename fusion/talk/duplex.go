@@ -16,6 +16,8 @@ import (
 // A conference works alike, but a seat has a stream only while its participant speaks. That stream is a
 // turn, and a lane is the channel that carries it to other sites.
 
+// admitDuplex lets a new seat hear all streams. If the seat may talk, it gets a stream of its own, or in a conference a
+// detector that opens one whenever its participant speaks.
 func (r *room) admitDuplex(s *seat) {
 	for _, burst := range r.duplexStreams() {
 		r.attachTurn(burst, s, false)
@@ -164,8 +166,8 @@ func (r *room) addRemoteSeats(st *State) {
 	}
 }
 
-// describeCall answers the Query of a node that has just learned of a conversation. It announces our bursts
-// and, if that node is the arbiter, sends our seats and requests again. x.mu is held.
+// describeCall answers the Query of a node that has just learned of a call or a group. It announces our bursts and, if
+// that node is the arbiter, sends our seats and requests again. x.mu is held.
 func (x *Exchange) describeCall(node string, t fusion.Talk) {
 	r := x.rooms[t]
 	if r == nil {

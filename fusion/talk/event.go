@@ -30,7 +30,7 @@ type FloorEvent struct {
 // logEvent writes an event about a seat to the journal.
 func (r *room) logEvent(s *seat, kind string, burstID fusion.ID, cause string) {
 	if r.passing.Load() {
-		return
+		return // this site only passes the group on, and keeps no journal of it
 	}
 	e := FloorEvent{At: time.Now(), Talk: r.talks[0], Kind: kind, Burst: burstID, Cause: cause}
 	if s != nil {

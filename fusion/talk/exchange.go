@@ -122,7 +122,7 @@ func (x *Exchange) Join(_ context.Context, t fusion.Talk, leg Leg, opt JoinOptio
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.passing.Load() && !s.representsSite() {
+	if r.passing.Load() && !s.representsSite() { // only other sites may join a group that we merely pass on
 		r.closeIfUnused()
 		return nil, fusion.E(fusion.NotFound, "group_unknown", "no such group: %s", t)
 	}
@@ -313,6 +313,7 @@ func (x *Exchange) EndEmergency(t fusion.Talk, unit fusion.Number, by string) er
 	return x.handle(t, floor.Input{Kind: floor.EmergencyClear, Unit: unit})
 }
 
+// handle gives a dispatcher's command to a conversation's floor, or to the arbiter if its room is at another node.
 func (x *Exchange) handle(t fusion.Talk, in floor.Input) error {
 	x.mu.Lock()
 	defer x.mu.Unlock() // else a patch that replaces the room meanwhile would miss the input

@@ -110,8 +110,9 @@ func (r *room) pushLatePacket(s *seat) bool {
 	return false
 }
 
-// resumeLostBurst lets a talker continue at once if the talker's node was lost together with the arbiter:
-// nobody else can have been granted the floor. The next arbiter is told that the burst is on the air here.
+// resumeLostBurst lets a talker continue at once if the talker's node was lost together with the arbiter: nobody else
+// can have been granted the floor. The next arbiter is told that the burst is on the air here. It returns false if the
+// request is one for the arbiter to decide.
 func (r *room) resumeLostBurst(s *seat, request floorRequest) bool {
 	lost, previous := r.lost, r.onAir
 	// A burst that was resumed here may move on to another leg, for example when a browser's media connects.
@@ -123,7 +124,7 @@ func (r *room) resumeLostBurst(s *seat, request floorRequest) bool {
 	}
 	namesLostBurst := !request.Resume.IsZero() && lost.burst == request.Resume
 	if !namesLostBurst || lost.talker != s.unit() || lost.talker == 0 {
-		return false
+		return false // only the same talker may resume, and a talker without a unit can't be recognised
 	}
 	hasOtherArbiter := r.arbiter.Node != lost.origin && r.arbiter.Node != ""
 	if hasOtherArbiter && !changesLeg {

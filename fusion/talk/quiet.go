@@ -12,15 +12,15 @@ import (
 // PowerLow is the cause that people are told when they may not talk because their node saves its battery.
 const PowerLow = "power_low"
 
-// Warn tells the talkers at this node how soon they will be cut off.
+// Warn tells the talkers at this node how soon Quiet will cut them off.
 func (x *Exchange) Warn(left time.Duration) {
 	for _, s := range x.ordinaryTalkers() {
 		s.leg.Indicate(Indication{Talk: s.talk, Kind: Expiring, Limit: int(left / time.Second)})
 	}
 }
 
-// Quiet stops ordinary talking at this node, or allows it again. Talkers are stopped, calls end and requests
-// are refused. Emergency calls still go through, and people still hear the other nodes.
+// Quiet stops ordinary talking at this node to save its battery, or allows it again. Talkers are stopped, calls end and
+// requests are refused. Emergency calls still go through, and people still hear the other nodes.
 func (x *Exchange) Quiet(on bool) {
 	wasOn := x.emergencyOnly.Swap(on)
 	if !on || wasOn {

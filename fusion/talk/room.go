@@ -52,7 +52,7 @@ type room struct {
 
 func (x *Exchange) newRoom(talks []fusion.Talk, m *floor.Machine) *room {
 	r := &room{exchange: x, talks: talks, floor: m, seats: make(map[fusion.ID]*seat), arbiter: x.nodes.arbiter}
-	r.follows = len(talks) > 0 && !x.isArbiter()
+	r.follows = len(talks) > 0 && !x.isArbiter() // a patch's room has no talks yet; merge sets both fields
 	return r
 }
 
@@ -142,6 +142,7 @@ func (r *room) handle(in floor.Input) {
 func (r *room) applyOutputs(outs []floor.Output) {
 	for _, o := range outs {
 		r.noteUnheard(o)
+		// sendOutputs serves the seats of other nodes, but the end of their bursts concerns our listeners too.
 		if s := r.seats[seatOf(o)]; s == nil || s.node == thisNode || o.Type == floor.BurstEnd {
 			r.applyOutput(o)
 		}
@@ -335,12 +336,15 @@ func (r *room) seatsOf(t fusion.Talk) []*seat {
 // publishSoon schedules the publication of the room's State.
 func (r *room) publishSoon() { r.publishWithin(publishEvery) }
 
-// publishSeats is publishSoon for a change of seats alone. A crowd's list is long, and changes all the time.
+// publishSeats is publishSoon for a change of seats alone. It waits longer in a large room, whose list of seats is long
+// and changes all the time.
 func (r *room) publishSeats() {
 	const seatsPerInterval = 100
 	r.publishWithin(publishEvery * time.Duration(1+len(r.joined)/seatsPerInterval))
 }
 
+// publishWithin schedules the publication of the room's State, unless one is due sooner or has just begun. A room that
+// is closed, or whose group is only passed on, publishes nothing.
 func (r *room) publishWithin(wait time.Duration) {
 	due := time.Now().Add(wait)
 	if r.closed || r.passing.Load() || (r.publishTimer != nil && (!due.Before(r.publishDue) || !r.publishTimer.Stop())) {
@@ -356,7 +360,8 @@ func (r *room) publishWithin(wait time.Duration) {
 	})
 }
 
-// countListeners counts those who would hear the talker.
+// countListeners counts those who would hear the talker: each device once, and the listeners at other sites. A Mumble
+// app usually runs beside its person's page, so it counts only if that person hears in no other way.
 func (r *room) countListeners(talker *seat) int {
 	n := 0
 	counted := make(map[fusion.ID]bool, len(r.joined))
@@ -369,7 +374,7 @@ func (r *room) countListeners(talker *seat) int {
 			n++
 		}
 	}
-	if n < len(counted) {
+	if n < len(counted) { // some of the devices are apps
 		n += r.countAppListeners(talker)
 	}
 	for _, s := range r.joined {

@@ -7,6 +7,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/tree"
 )
 
+// A site joins a group through one neighbour, its upstream, which normally leads towards the group's home site. It
+// admits the neighbours that join through it. A side is either this site, or all that lies beyond one of its links.
+
 // group is one group while a plan is made.
 type group struct {
 	shared     bool       // this site shares it
@@ -17,6 +20,7 @@ type group struct {
 	sides      map[fusion.Site]*Interest // of this site, and of each connected neighbour
 }
 
+// newGroup works out from the neighbours' interests which of them are connected to this site in a group.
 func (p *Planner) newGroup(n fusion.Number, heard Heard) *group {
 	g := &group{upstream: p.m.upstream(n.Site(), p.top, heard.Live), sides: make(map[fusion.Site]*Interest)}
 	said := heard.Interests[n]
@@ -24,7 +28,7 @@ func (p *Planner) newGroup(n fusion.Number, heard Heard) *group {
 		own := said[p.m.Self]
 		own.Sites.Add(p.m.Self)
 		g.sides[p.m.Self] = &own
-	} else {
+	} else { // we only pass the group on, and learn its definition from upstream
 		g.definition = cmp.Or(said[g.upstream].Definition, p.passing[n])
 	}
 	for neighbour, interest := range said {
@@ -39,7 +43,7 @@ func (p *Planner) newGroup(n fusion.Number, heard Heard) *group {
 	return g
 }
 
-// admit connects a neighbour if it joins for a site that shares the group.
+// admit notes for which sites a neighbour joins, and connects the neighbour if one of them shares the group.
 func (g *group) admit(neighbour fusion.Site, join Interest) {
 	if neighbour != g.upstream { // two sites that join each other must not keep a group alive
 		g.asking = g.asking.Or(join.Sites.Set)
@@ -71,6 +75,7 @@ func (g *group) sitesBeyond(neighbours tree.Set) (sites tree.Set) {
 	return sites
 }
 
+// branchTo returns the group's branch to a neighbour: what we tell it, and what we know of its side.
 func (g *group) branchTo(neighbour fusion.Site) *Branch {
 	b := &Branch{Say: g.sideWithout(neighbour), Upstream: neighbour == g.upstream}
 	b.Say.Joins, b.Say.Admits = b.Upstream, g.admitted.Has(neighbour)
@@ -83,7 +88,7 @@ func (g *group) branchTo(neighbour fusion.Site) *Branch {
 	switch {
 	case b.Upstream && !g.shared: // our definition may be missing or old, so the next site judges
 		b.Say.Passes, b.Say.Sites.Set = true, g.asking
-	case !b.Upstream && !g.definition.Duplex:
+	case !b.Upstream && !g.definition.Duplex: // downstream, only a conference needs to know which sites take part
 		b.Say.Sites = Sites{}
 	}
 	if !b.Attended { // nobody there sees the count, and each change of it would wake the link

@@ -13,9 +13,9 @@ type Map struct {
 	Self   fusion.Site
 	Tree   tree.Tree
 	Routes tree.Routes
-	Links  map[fusion.Site]*tree.Links  // the statements that are known
+	Links  map[fusion.Site]*tree.Links  // the links that each site has stated, as far as they are known
 	Cut    tree.Set                     // neighbours that were cut out here
-	Groups map[fusion.Number]Definition // those that this site shares
+	Groups map[fusion.Number]Definition // the groups that this site shares
 }
 
 // InTree reports whether this site and another one are members of one tree.
@@ -44,7 +44,7 @@ func (m *Map) upstream(home, top fusion.Site, live tree.Set) fusion.Site {
 		return 0
 	case reached || live.Has(home):
 		return cmp.Or(m.LiveWay(home, live), next)
-	case top != m.Self:
+	case top != m.Self: // the home is out of reach, so the sites that are cut off gather at their highest one
 		return m.Routes.Next.Get(top)
 	case !m.Routes.Fast.Has(next): // the link may be back already, or carry speech although it is thin
 		return next
@@ -52,7 +52,7 @@ func (m *Map) upstream(home, top fusion.Site, live tree.Set) fusion.Site {
 	return 0
 }
 
-// LiveWay returns the neighbour through which speech reaches a site, or 0. live is as for upstream.
+// LiveWay returns the neighbour through which speech reaches a site, or 0. live are the neighbours that answer now.
 func (m *Map) LiveWay(to fusion.Site, live tree.Set) fusion.Site {
 	if next := m.Routes.Next.Get(to); m.Routes.Fast.Has(to) && live.Has(next) {
 		return next
@@ -69,7 +69,7 @@ func (m *Map) LiveWay(to fusion.Site, live tree.Set) fusion.Site {
 	return 0
 }
 
-// treeWay lists the sites on the way along the tree to another one, which is the last.
+// treeWay lists the sites on the path along the tree to another site. That site is the last, and ours is left out.
 func (m *Map) treeWay(to fusion.Site) []fusion.Site {
 	up, down := append([]fusion.Site{m.Self}, m.Tree.Above(m.Self)...), append([]fusion.Site{to}, m.Tree.Above(to)...)
 	for i, s := range up {

@@ -8,8 +8,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/tree"
 )
 
-// maxUnanswered is for how many unknown groups one site's joins are passed on at a time. So invented groups
-// can't fill the lists of the sites upstream.
+// maxUnanswered limits the unknown groups for which we pass on one site's joins at a time. So invented groups can't
+// fill the lists of the sites upstream.
 const maxUnanswered = 256
 
 // Heard is what the neighbours say now.
@@ -17,7 +17,7 @@ type Heard struct {
 	// Interests has an entry for this site too, which counts its own listeners.
 	Interests map[fusion.Number]map[fusion.Site]Interest
 	Live      tree.Set // the neighbours that answer
-	Paired    tree.Set // those of them that are outside the tree; this site states their interests for them
+	Paired    tree.Set // those of them that are outside the tree; they send no interests, so we fill theirs in
 	TooThin   tree.Set // those of them whose link has no room for speech
 	Watched   tree.Set // the sites whose cameras people here ask for
 }
@@ -29,7 +29,7 @@ type Branch struct {
 	Attended  bool     // somebody is in the group beyond the link, so speech goes there
 	Hearing   int      // listeners beyond the link
 	Upstream  bool     // the neighbour may pass on any site's speech
-	Sites     tree.Set // otherwise only that of these
+	Sites     tree.Set // a neighbour that isn't upstream may pass on only these sites' speech
 }
 
 // Plan is a site's part in the groups that cross the tree.
@@ -64,11 +64,11 @@ func (p *Planner) Plan(m *Map, heard Heard) *Plan {
 	unanswered := make(map[fusion.Site]int)
 	for _, n := range slices.Compact(numbers) {
 		if !m.InTree(n.Site()) || heard.Paired.Has(n.Site()) {
-			continue
+			continue // only groups whose home is in our tree are planned
 		}
 		g := p.newGroup(n, heard)
 		if !g.shared && (g.asking.Empty() || n.Site() == m.Self) {
-			continue
+			continue // nothing to pass on: nobody asks for the group, or we are its home and don't share it
 		}
 		if !g.definition.known() {
 			asker := g.asking.List()[0]
@@ -83,6 +83,7 @@ func (p *Planner) Plan(m *Map, heard Heard) *Plan {
 	return plan
 }
 
+// add puts a group's branches into the plan. In a conference, sites beyond a link that is too thin count as absent.
 func (plan *Plan) add(n fusion.Number, g *group, paired tree.Set) {
 	if !g.shared && g.definition.known() {
 		plan.Passing[n] = g.definition
@@ -105,7 +106,7 @@ func (plan *Plan) add(n fusion.Number, g *group, paired tree.Set) {
 	}
 }
 
-// credible returns those of some sites for which a neighbour may join.
+// credible keeps the sites that may really be behind a neighbour, so that it can't join in any other site's name.
 func (p *Planner) credible(neighbour fusion.Site, sites tree.Set) tree.Set {
 	if sites == tree.SetOf(neighbour) {
 		return sites

@@ -10,13 +10,14 @@ import (
 	"github.com/guantong-net/guantong/fusion/talk/branch"
 )
 
-// A session follows the plan if both ends count each other as members of their tree. Otherwise the two are a
-// pair: they connect the groups that one of them shares with the other.
+// A session follows the plan of package branch if both ends count each other as members of their tree. Each end then
+// sends its interests: what its side of the link wants of each group. Otherwise the two ends are a pair: they connect
+// the groups that one of them shares with the other.
 
 // maxHops is how many sites may pass a burst on. It ends one that circles while sites disagree about routes.
 const maxHops = 4 * tree.MaxDepth
 
-// followPlan takes up a new plan, and a change between tree and pair.
+// followPlan switches the session to the newest plan, and between tree and pair. A zero time makes a job due at once.
 func (l *session) followPlan() {
 	if member := l.bridge.cfg.Map().InTree(l.site); member != l.weSaidTree {
 		l.weSaidTree, l.nextBeat = member, time.Time{}
@@ -85,7 +86,7 @@ func (l *session) publishInterest(st interestState) {
 	l.bridge.noteInterests()
 }
 
-// publishInterests gives all of them to the planner.
+// publishInterests gives all the neighbour's interests to the planner. Outside the tree it withdraws them.
 func (l *session) publishInterests() {
 	l.publishedMu.Lock()
 	defer l.publishedMu.Unlock()
@@ -98,7 +99,8 @@ func (l *session) publishInterests() {
 	l.bridge.noteInterests()
 }
 
-// publishPair states the interests of a neighbour outside the tree for it. It gets all speech of its groups.
+// publishPair gives the planner interests on behalf of a neighbour outside the tree, which sends none. They say that
+// somebody there is in each shared group, so that the neighbour gets all its speech.
 func (l *session) publishPair() {
 	all := make(interests)
 	for at, g := range l.legs {
@@ -126,12 +128,13 @@ func (l *session) handleUnseated(st groupState) {
 	switch {
 	case !l.inTree.Load() || l.interests.theirs[st.Group] == nil:
 		l.refused.Add(1)
-	case st.Talk == nil:
+	case st.Talk == nil: // nobody talks, so nothing is lost; the acknowledgement stops the repetitions
 		l.acks = append(l.acks, ack{st.Group, st.Rev, st.Lane})
 	}
 }
 
-// mayPassOn reports whether the neighbour may name another site as the one that granted a burst.
+// mayPassOn reports whether the neighbour may name another site as the one that granted a burst. Without a branch in
+// the plan, only the group's home site may.
 func (g *leg) mayPassOn(site fusion.Site) bool {
 	if b := g.session.branches()[g.group]; b != nil {
 		return b.Upstream || b.Sites.Has(site)

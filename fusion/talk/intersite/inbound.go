@@ -9,6 +9,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
+// This file receives the neighbour's speech. A packet may have to wait twice: for the control message that announces
+// its burst (inbound.early), and then for the floor here to grant that burst (incoming.held).
+
 const (
 	earlyStreams  = 8           // streams whose speech came before their announcement
 	earlyPackets  = 50          // packets of a burst that the floor hasn't granted yet
@@ -62,7 +65,7 @@ func (l *session) handleSpeech(d []byte, now time.Time) {
 	l.feed(s, d, now)
 }
 
-// feed handles the packets of a datagram.
+// feed passes the packets of a datagram on to their burst, and drops those that come faster than speech can.
 func (l *session) feed(s *incoming, d []byte, now time.Time) {
 	if now.Sub(s.rateWindow) >= time.Second || now.Before(s.rateWindow) {
 		s.rateWindow, s.packetsInWindow = now, 0
@@ -99,7 +102,8 @@ func (s *incoming) push(p *voice.Packet, now time.Time) {
 	}
 }
 
-// begin starts an announced burst.
+// begin starts an announced burst, and feeds it the speech that came early. It also removes the leg's previous stream
+// if that never ended, and all streams that ended over tailFor ago.
 func (in *inbound) begin(g *leg, id uint16, burst fusion.ID) {
 	if s := in.streams[id]; s != nil && s.leg == g && s.burst == burst {
 		s.endedAt = time.Time{} // it may have seemed abandoned

@@ -8,6 +8,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/talk/branch"
 )
 
+// An interest (branch.Interest) tells a neighbour in the tree what our side of the link wants of one group. This file
+// gets interests across a link that loses datagrams. An empty interest withdraws the earlier one.
+
 const (
 	maxInterests = 4096        // groups of one neighbour
 	recountEvery = time.Second // least time between two changes that only count listeners
@@ -47,13 +50,14 @@ type interestTable struct {
 	nextSend     time.Time
 }
 
-// reset forgets everything, when either end begins a new life.
+// reset forgets all interests. It is called when either end starts afresh, such as after a silence.
 func (t *interestTable) reset() {
 	*t = interestTable{rev: t.rev, ours: make(map[fusion.Number]*datedInterest),
 		theirs: make(map[fusion.Number]*datedInterest), unacked: make(map[fusion.Number]repetition)}
 }
 
-// say sets our interests, and withdraws all others.
+// say sets our interests from a plan's branches, and withdraws all others. It also forgets the neighbour's old
+// withdrawals.
 func (t *interestTable) say(branches map[fusion.Number]*branch.Branch, now time.Time) {
 	for n, b := range branches {
 		t.set(n, b.Say, now)
@@ -68,6 +72,8 @@ func (t *interestTable) say(branches map[fusion.Number]*branch.Branch, now time.
 	})
 }
 
+// set changes our interest in a group, and makes it due to be sent. A change of the listeners' count alone waits for
+// recountEvery, unless the old or the new count is 0 or 1.
 func (t *interestTable) set(n fusion.Number, interest branch.Interest, now time.Time) {
 	if old := t.ours[n]; old != nil {
 		said := old.Interest
@@ -82,7 +88,7 @@ func (t *interestTable) set(n fusion.Number, interest branch.Interest, now time.
 	t.ours[n], t.unacked[n] = &datedInterest{interestState{n, t.rev, interest}, now}, repetition{}
 }
 
-// due returns the interests to send now.
+// due returns the interests to send now, and schedules their repetition.
 func (t *interestTable) due(now time.Time, roundTrip time.Duration) (due []interestState) {
 	if len(t.unacked) == 0 || t.nextSend.After(now) {
 		return nil
@@ -119,7 +125,8 @@ func (t *interestTable) take(st interestState, now time.Time) (changed, ok bool)
 	return changed, true
 }
 
-// refuseInterest warns once for each link, since the neighbour repeats what isn't acknowledged.
+// refuseInterest counts an interest beyond maxInterests. It warns only once for each link, since the neighbour repeats
+// what isn't acknowledged.
 func (l *session) refuseInterest(group fusion.Number) {
 	if l.refused.Add(1); !l.tooManyGroups.Swap(true) {
 		l.bridge.cfg.Log.Warn("another site listens to too many groups, and doesn't hear the further ones live",

@@ -45,14 +45,15 @@ type Config struct {
 	// Tell sends a message to the other nodes of this site, in order and without blocking. They pass it to
 	// Nodes.Hear. It is nil if there are no other nodes.
 	Tell func(message []byte)
-	// Pass does the same for Passed.Hear.
+	// Pass sends a call's datagram to the other nodes in the same way. They give it to Passed.Hear.
 	Pass  func(datagram []byte)
 	Talks Talks
 	Calls Calls // may be nil
 	// Map returns the tree of sites: the same pointer until something changes. It must not block. If it is nil,
 	// there is no tree.
 	Map func() *branch.Map
-	// The groups that are shared with a site outside the tree. It is called once a second and must not block.
+	// Shared lists the groups that are shared with a site outside the tree. It is called once a second and must not
+	// block.
 	Shared func(with fusion.Site) []fusion.Number
 	// Holders returns the other sites in a conference of ours. It is called once a second and must not block.
 	// It is nil without conferences.
@@ -164,7 +165,7 @@ func (b *Bridge) allSessions() []*session {
 	return slices.Collect(maps.Keys(b.sessions))
 }
 
-// handleTalkState tells neighbours how many hear a group at this site.
+// handleTalkState reacts to a change in a group here: it wakes the planner, and tells the sessions how many listen.
 func (b *Bridge) handleTalkState(s talk.State) {
 	if s.Talk.Group == 0 {
 		return
@@ -209,8 +210,8 @@ func (b *Bridge) Status() []Status {
 	return out
 }
 
-// Partners returns the other sites that share a group, and whether each is heard live. Outside the tree,
-// two sites that aren't the group's home hear each other through the home site.
+// Partners returns the other sites in a group (not partners in the glossary's sense), and whether each is heard live.
+// Outside the tree, two sites that aren't the group's home hear each other through the home site.
 func (b *Bridge) Partners(group fusion.Number) map[fusion.Site]bool {
 	out := make(map[fusion.Site]bool)
 	home := group.Site()

@@ -52,7 +52,7 @@ type demand struct {
 	arrival int   // order of arrival
 	rate    int64 // bit/s of its packets as they arrive
 	best    int   // the best rung that it may get
-	isCall  bool  // see Rung
+	isCall  bool  // it is a call that is routed over this link, and has the costs of a Rung
 	rung    int   // the result of assignRungs
 }
 
@@ -100,7 +100,7 @@ func stepDown(lastRung int, bursts []*demand) bool {
 	var found *demand
 	for _, d := range slices.Backward(bursts) {
 		if d.rung >= lastRung || (d.isCall && d.rung >= int(worstRung)) {
-			continue
+			continue // it can't go lower; a call never gets Codec2
 		}
 		if found != nil && d.above(found.rank) {
 			break

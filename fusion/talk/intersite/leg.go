@@ -89,9 +89,9 @@ func (g *leg) OnAir(info voice.Info, cause string) {
 	g.session.post(event{group: g.group, leg: g, onAir: &info, cause: cause})
 }
 
-// carries reports whether a burst goes to the neighbour by this leg. Bursts that were granted here do. Of
-// others, the tree passes on the group's own, and the home site all. In a patch, a burst uses the leg of its
-// own group if that group is shared too.
+// carries reports whether a burst goes to the neighbour by this leg. A burst from a third site does only if we are the
+// group's home site, or if the link is in the tree and the burst is of this leg's group. In a patch, a burst uses the
+// leg of its own group if that group is shared too.
 func (g *leg) carries(info voice.Info) bool {
 	home := g.group.Site() == g.session.bridge.cfg.Self
 	alongTree := g.session.inTree.Load() && info.Talk.Group == g.group
@@ -199,8 +199,8 @@ func (g *leg) updateUrgency(i talk.Indication) {
 // maxBurstRate is how many bursts may begin in a group in a second. Nobody presses the key faster.
 const maxBurstRate = 5
 
-// withinRate reports whether a state is accepted. It isn't if bursts come faster than people can press the
-// key.
+// withinRate counts the bursts that the neighbour begins. It returns false for a state that begins one faster than
+// people can press the key.
 func (g *leg) withinRate(st groupState, now time.Time) bool {
 	beginsBurst := st.Talk != nil && (g.theirs.talk == nil || g.theirs.talk.Burst != st.Talk.Burst)
 	if !beginsBurst {
@@ -221,7 +221,7 @@ func (g *leg) handleState(st groupState, now time.Time) {
 		g.seat.Hearing(st.Hearing)
 	}
 	if st.Talk != nil && g.session.circles(st.Talk) {
-		st.Talk = nil
+		st.Talk = nil // a burst that has come round in a loop counts as silence
 	}
 	if st.Rev >= g.theirs.rev {
 		g.handleAbsent(st) // notes the sites that aren't heard in the neighbour's conference

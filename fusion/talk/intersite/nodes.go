@@ -11,6 +11,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
+// A site may have several links to a neighbour, at different nodes. This file tells the other nodes about our links,
+// and ranks all of them. A link is on standby while another one carries the speech. It is suspect while the neighbour
+// is late on it, or doesn't hear us.
+
 // Nodes receives what other nodes of this site say about their links, so that one link to each neighbour
 // carries speech. Its methods are called one at a time, in order.
 type Nodes struct{ bridge *Bridge }
@@ -49,7 +53,7 @@ func (link linkInfo) compare(other linkInfo) int {
 	)
 }
 
-// turn orders links by how soon they would carry speech.
+// turn ranks a link by how soon it would carry speech, the lowest first. It isn't a turn in a conference.
 func (link linkInfo) turn() int {
 	switch {
 	case link.suspect:
@@ -112,7 +116,7 @@ func (b *Bridge) announceLinks() {
 	b.cfg.Tell(message)
 }
 
-// ownLinks describes some of this node's links, and its listeners.
+// ownLinks describes the links of this node that include accepts, and adds the entry for our own site (see linkInfo).
 func (b *Bridge) ownLinks(include func(*session) bool) []linkInfo {
 	list := []linkInfo{}
 	for _, l := range b.allSessions() {
@@ -143,7 +147,7 @@ func (b *Bridge) siteLinks() []linkInfo {
 	return list
 }
 
-// tooThin returns the neighbours whose first link answers, but has no room for speech.
+// tooThin returns the neighbours whose best link has no room for speech. links must be sorted, the best first.
 func tooThin(links []linkInfo) (sites tree.Set) {
 	var seen tree.Set
 	for _, link := range links {

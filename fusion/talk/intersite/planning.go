@@ -17,8 +17,8 @@ import (
 
 const (
 	planPause   = 20 * time.Millisecond // least time between two plans
-	reviewEvery = time.Second           // how often it is checked for what has run out
-	// A group counts as attended for so long after the last one has left, since a page may only be reloading.
+	reviewEvery = time.Second           // how often the listeners are counted even if nothing wakes the planner
+	// A group counts as attended for so long after its last participant has left, since a page may only be reloading.
 	attendedFor = 5 * time.Second
 )
 
@@ -59,6 +59,7 @@ func (b *Bridge) replan() {
 	jobs.Poke(b.planWake)
 }
 
+// update tells the other nodes what has changed here, and makes a new plan if anything that it rests on has changed.
 func (p *planning) update() {
 	m := p.cfg.Map()
 	news := p.interestsChanged.Swap(false)
@@ -108,8 +109,9 @@ func (p *planning) countAudience(m *branch.Map) interests {
 	return audience
 }
 
-// compareLinks compares each link with the one that carries its neighbour's speech. It leaves out those that
-// differ about the tree. Any difference makes a neighbour disputed, since a resting link may have died.
+// compareLinks returns the site's links, the best first, without those that disagree with a neighbour's best link on
+// whether it is in the tree. A neighbour whose links disagree on that or on its interests is disputed. Its links then
+// send heartbeats, since one of them may have died unnoticed while it rested.
 func (b *Bridge) compareLinks() (links []linkInfo, disputed tree.Set) {
 	carriers := make(map[fusion.Site]linkInfo)
 	for _, link := range b.siteLinks() {
@@ -131,7 +133,7 @@ func (b *Bridge) compareLinks() (links []linkInfo, disputed tree.Set) {
 // heard adds up the nodes' listeners, and takes each neighbour's interests from the first link that has them.
 func (b *Bridge) heard(m *branch.Map, links []linkInfo) branch.Heard {
 	h := branch.Heard{Interests: make(map[fusion.Number]map[fusion.Site]branch.Interest), TooThin: tooThin(links)}
-	for _, link := range slices.Backward(links) {
+	for _, link := range slices.Backward(links) { // backwards, so that the first link overwrites the others
 		if m.Cut.Has(link.Site) {
 			continue
 		}

@@ -2,18 +2,19 @@ package intersite
 
 import "time"
 
-// A link rests while neither end needs it: no heartbeats are sent, and the bearer's own keep-alives watch it.
+// A link rests while neither end needs it: no heartbeats (control messages without news) are sent, and the bearer's own
+// keep-alives watch it. Both ends must agree first, or one would take the other's silence for a failure.
 
 // pace is what a control message says about heartbeats.
 type pace uint8
 
 const (
 	needsBeats pace = iota // also what older releases say
-	mayRest                // the sender needs none, but sends them until it hears the same
+	mayRest                // the sender needs no heartbeats, but sends them until the other end needs none either
 	resting                // the sender has stopped, and wants no answer
 )
 
-// ridesFor is how long after the last picture a link stays awake.
+// ridesFor is how long a link stays awake after the Rider has sent video on it.
 const ridesFor = 5 * time.Second
 
 // needsBeats reports whether this end must notice at once that the link fails.
@@ -57,14 +58,15 @@ func echoOf(aside, inTree bool) (echo uint8) {
 	return echo
 }
 
-// settingsKnown reports whether the neighbour has what only heartbeats would repeat.
+// settingsKnown reports whether the neighbour has echoed our Aside and Tree (see controlMessage). The link must not
+// rest before that, since nothing would repeat them if they were lost.
 func (l *session) settingsKnown() bool { return l.theirEcho == echoOf(l.weSaidStandby, l.weSaidTree) }
 
 // handlePace notes the neighbour's pace. A resting end answers until the other one rests too.
 func (l *session) handlePace(msg controlMessage) {
 	l.theirPace, l.theirEcho = msg.Pace, msg.Echo
 	if msg.PeerLife != l.life {
-		l.theirPace = needsBeats
+		l.theirPace = needsBeats // the neighbour doesn't know yet that we have started afresh
 	}
 	if l.pace == resting && msg.Pace != resting {
 		l.nextBeat = time.Time{}

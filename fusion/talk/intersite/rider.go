@@ -8,8 +8,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/bearer"
 )
 
-// Rider is a second protocol on the links, for pictures, which uses the bandwidth that speech leaves. Its
-// methods must not block for long. Up and Down of a link are called in order.
+// Rider is a second protocol on the links. It carries video (pictures) in the bandwidth that speech leaves. Its methods
+// must not block for long. Up and Down of a link are called in order.
 type Rider interface {
 	// Up says that a link to a site can be used.
 	Up(site fusion.Site, lane *Lane)
@@ -22,7 +22,8 @@ type Rider interface {
 // firstRiderKind is the lowest first octet of the rider's datagrams.
 const firstRiderKind = 0x40
 
-// Lane is the rider's part of one link. Its methods are safe for concurrent use.
+// Lane is the rider's part of one link, and has nothing to do with a conference's lanes. Its methods are safe for
+// concurrent use.
 type Lane struct {
 	session *session
 	out     *outbound
@@ -131,6 +132,7 @@ func (a *Lane) Send(datagram []byte, control bool) bool {
 	} else {
 		_ = s.session.link.SendLive(datagram)
 	}
+	// Space the datagrams out at the spare rate. A pause earns at most maxRiderBurst of credit.
 	if earliest := now.Add(-maxRiderBurst); s.riderMaySendAt.Before(earliest) {
 		s.riderMaySendAt = earliest
 	}

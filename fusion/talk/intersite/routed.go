@@ -8,8 +8,8 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
-// A call joins two sites, so its datagrams are routed one by one. A site on the way can't read them. It makes room
-// for them, and notes on each which coding fits its link.
+// A call joins two sites, so its datagrams are routed one by one. A site on the way can't read them. It reserves
+// bandwidth for them, and notes on each datagram which coding fits its link.
 
 // Routed is a datagram of a call between two sites of the tree.
 type Routed struct {
@@ -75,8 +75,8 @@ func (b *Bridge) nextTo(s fusion.Site) fusion.Site {
 // Route sends a datagram on its way, and reports whether it has left this node.
 func (b *Bridge) Route(r Routed) bool { return b.forward(r, b.cfg.Pass) }
 
-// forward uses our own link to the next site if that carries its speech, or else passes the datagram to the other
-// nodes. pass is nil if it has come from one of them.
+// forward sends a datagram by our own link to the next site, or passes it to the other nodes if one of them has a
+// better link. pass is nil if the datagram has come from another node, so that it isn't passed round for ever.
 func (b *Bridge) forward(r Routed, pass func([]byte)) bool {
 	next := b.nextTo(r.To)
 	own, elsewhere := b.carrierTo(next)
@@ -125,10 +125,10 @@ func (l *session) handleRouted(d []byte, now time.Time) {
 	switch {
 	case r.To == b.cfg.Self:
 		if b.cfg.Calls != nil && !b.cfg.Calls.Hear(r) && b.cfg.Pass != nil {
-			b.cfg.Pass(d)
+			b.cfg.Pass(d) // the call may be at another node
 		}
-	case b.nextTo(r.To) != l.site && b.Route(r):
-	case r.Opens:
+	case b.nextTo(r.To) != l.site && b.Route(r): // Route has sent it on; it never goes back where it came from
+	case r.Opens: // it can't go on, so tell the caller's site
 		l.out.route(Routed{NoWay: true, From: r.To, To: r.From, Line: r.Line}, now)
 	}
 }

@@ -10,10 +10,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
+// This file reserves bandwidth on a link for the calls that are routed over it, and packs a call's speech. Calls
+// compete with the groups' bursts for the rungs of the same ladder (ladder.go).
+
 // Rung is one of the codings that a call steps down through, as a burst does. A larger one needs less room.
 type Rung uint8
 
-// A call is always coded for its way, and only in Opus, since no site on the way can change it.
+// A call is always coded again to fit its route, and only in Opus, since no site on the way can change the coding.
 const (
 	BestRung  = Rung(passThrough + 1)
 	worstRung = Rung(lowestOpusRung)
@@ -57,7 +60,8 @@ type passingCall struct {
 	sentAt time.Time
 }
 
-// route sends a routed datagram, unless the link has no room for its call.
+// route sends a routed datagram, and lowers its Rung to what fits this link. It returns false if the link has no room
+// for the call.
 func (s *outbound) route(r Routed, now time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

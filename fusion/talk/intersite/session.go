@@ -21,6 +21,9 @@ import (
 // acknowledged. A rung is one of the codings that speech steps down through when the link is full. The rider
 // is the protocol for pictures, which shares the link.
 
+// Each end numbers its lives. It begins a new one when it loses the neighbour, and then forgets all that either end has
+// said. Every control message names both lives, so the neighbour knows when to say everything again.
+
 const (
 	sharingCheckEvery = time.Second // how often the shared groups are read
 	maxDatagramRate   = 2000        // accepted from a neighbour in a second
@@ -221,7 +224,8 @@ func (l *session) read(ctx context.Context, speech, toRider chan<- []byte) {
 // silenceLimit returns how long the neighbour may be silent before it counts as gone.
 func (l *session) silenceLimit() time.Duration { return l.bridge.cfg.Quiet + l.delay/2 }
 
-// checkLink checks whether the neighbour is there, and which groups are shared with it.
+// checkLink updates all that depends on time or on other links: the link's limits, whether the neighbour is still
+// there, whether this link carries the speech, and in which groups the neighbour has seats.
 func (l *session) checkLink(ctx context.Context, now time.Time) {
 	l.updateLimits(now)
 	l.followPlan()
@@ -350,7 +354,8 @@ func (l *session) seatSharedGroups(ctx context.Context, shared map[fusion.Number
 	l.reportAbsent()
 }
 
-// whyUnseated returns the cause with which a leg's burst ends. In the tree, a link further on may have failed.
+// whyUnseated returns the cause with which a dropped leg's burst ends. In the tree that is LinkLost unless the group
+// has ended, since a link further on may have failed.
 func (l *session) whyUnseated(g *leg) floor.EndCause {
 	if l.inTree.Load() && !g.gone {
 		return floor.LinkLost
@@ -373,6 +378,7 @@ func (l *session) countGroups() (n int32) {
 	return n
 }
 
+// seat makes a leg for the neighbour, and joins it to a group here.
 func (l *session) seat(ctx context.Context, at groupLane) {
 	n := at.group
 	g := &leg{session: l, group: n, lane: at.lane}
@@ -510,6 +516,7 @@ func (l *session) handleDatagram(ctx context.Context, d []byte) {
 	l.handleControl(ctx, msg, now)
 }
 
+// handleControl handles a control message: first what it says about the link, then acknowledgements and group states.
 func (l *session) handleControl(ctx context.Context, msg controlMessage, now time.Time) {
 	if msg.Life != l.theirLife && l.up {
 		// The neighbour has forgotten what we said, and numbers its states from the beginning.

@@ -15,7 +15,8 @@ type answeringLink interface {
 // bearerTries is for how many round trips, beyond the silence limit, a bearer may get no acknowledgement.
 const bearerTries = 3
 
-// checkBearer notes whether the link seems dead. A crowded one drops live datagrams, but still carries letters.
+// checkBearer notes whether a link in the tree seems dead. A silent neighbour is no proof: a crowded link drops live
+// datagrams, but still carries the relay's data. So if the bearer gets acknowledgements, they must have stopped too.
 func (l *session) checkBearer(now time.Time) {
 	dead := !l.up && l.inTree.Load()
 	if link, ok := l.link.(answeringLink); ok {

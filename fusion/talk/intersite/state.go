@@ -90,7 +90,8 @@ type remoteState struct {
 	talk *burstState
 }
 
-// update applies a state, and reports which burst it ends. A repeated state counts as new if it has a talker.
+// update applies a state from the neighbour, and reports which burst it ends. A repeated state counts as new if it has
+// a talker, so that the floor here can be asked for that burst again.
 func (h *remoteState) update(st groupState) (isNew bool, ended fusion.ID, cause string) {
 	if st.Rev < h.rev {
 		return false, ended, ""
