@@ -16,6 +16,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
+// The dense rule codes an op of any type for a thin link, bit by bit and without a schema. Sealer.writeDense makes the
+// frame, packDense codes the op in it, and expandDense is packDense's inverse.
+
+// timeBits holds a time in ms until the year 2109.
+const timeBits = 42
+
 // denseTail is the part of an op that package dense codes.
 type denseTail struct {
 	Payload  []byte   `cbor:"1,keyasint"`
@@ -36,7 +42,7 @@ func PayloadID(origin fusion.Site, payload []byte) fusion.ID {
 func (p *opCodec) denseFields() dense.Context {
 	p.Number(&p.seq)
 	at, hlcOffset := uint64(p.op.At), p.op.HLC-uint64(clock.At(p.op.At))
-	p.Bits(&at, 42)
+	p.Bits(&at, timeBits)
 	p.Number(&hlcOffset)
 	p.op.At, p.op.HLC = int64(at), uint64(clock.At(int64(at)))+hlcOffset
 	bits.Field(p.Packer, &p.op.Type, 8)
@@ -44,6 +50,7 @@ func (p *opCodec) denseFields() dense.Context {
 	if p.Flag(&hasID); hasID {
 		p.opID(rawPayload)
 	}
+	// The tail often repeats the op's own values, and numbers of the two sites, which then cost only a few bits.
 	return dense.Context{At: p.op.At, Known: []any{p.op.ID, p.op.HLC, p.Incarnation},
 		Bases: [2]uint64{uint64(fusion.NewNumber(p.From.Home(), 0)), uint64(fusion.NewNumber(p.To.Home(), 0))}}
 }
@@ -59,7 +66,8 @@ func packDense(ctx *Context, coder Coder, packer *bits.Packer, o *op.Op) ([]byte
 	return slices.Concat(p.Data, texts), cmp.Or(err1, err2)
 }
 
-// writeDense encodes an op by ruleDense, without a tag. It returns nil if the receiver couldn't restore it.
+// writeDense makes an op's frame, to which the caller adds the tag. It decodes the frame on trial, and returns nil unless
+// that gives the op's full form, expanded.
 func (s *Sealer) writeDense(now time.Time, o *op.Op, expanded []byte) []byte {
 	if !s.ctx.Dense {
 		return nil

@@ -45,7 +45,9 @@ func (c *Change) route(h *state.HeldCircular, again tree.Set) {
 	for _, b := range h.Branches {
 		fresh := b.For.Minus(op.BranchOf(before, b.Via))
 		if ledger.Waits(c, b.Via, state.ParcelRef(h.ID)) {
-			state.SetIf(&fresh, b.For, !fresh.Empty()) // the new parcel replaces the waiting one
+			if !fresh.Empty() {
+				fresh = b.For // the new parcel replaces the waiting one, so it must name all its sites
+			}
 		} else if !thin.Has(b.Via) || !crossedRecently {
 			fresh = fresh.Or(b.For.And(again))
 		}
@@ -54,8 +56,9 @@ func (c *Change) route(h *state.HeldCircular, again tree.Set) {
 			state.SetIf(&h.ThinAt, c.At(), thin.Has(b.Via))
 		}
 	}
-	c.sendParcel(h, c.vouchOnThinLinks(h, thin, due), ledger.Letter{FastOnly: h.Own != nil && h.Own.FastOnly})
-	c.copyForSticks(h)
+	due = c.vouchOnThinLinks(h, thin, due) // there a short copy without the signature may go in the parcel's place
+	c.sendParcel(h, due, ledger.Letter{FastOnly: h.Own != nil && h.Own.FastOnly})
+	c.copyForSticks(h) // for the sites that no link reaches
 }
 
 func (c *Change) crossedThinLinkRecently(h *state.HeldCircular) bool {
@@ -72,7 +75,9 @@ func (c *Change) branchesFor(sites tree.Set, h *state.HeldCircular) (branches []
 	thin := state.ThinNeighbours(c, c.Self().Number)
 	for s := range sites.All() {
 		via := next.Get(s)
-		if thin.Has(s) && slices.Contains(h.Path, via) { // via has turned to us, since its own link to s is silent
+		// The usual way to s leads through a site that has passed the circular to us. So that site's link to s is
+		// silent, and we try our own.
+		if thin.Has(s) && slices.Contains(h.Path, via) {
 			via = s
 		}
 		set := byVia[via]
@@ -86,9 +91,12 @@ func (c *Change) branchesFor(sites tree.Set, h *state.HeldCircular) (branches []
 			delete(byVia, via)
 		}
 	}
-	for _, b := range append(slices.Clip(h.Branches), op.Branch{For: blocked}) { // the rest get Via 0: no route
-		byVia[b.Via], blocked = byVia[b.Via].Or(b.For.And(blocked)), blocked.Minus(b.For)
+	for _, former := range h.Branches {
+		byVia[former.Via] = byVia[former.Via].Or(former.For.And(blocked))
+		blocked = blocked.Minus(former.For)
 	}
+	const noRoute = 0
+	byVia[noRoute] = byVia[noRoute].Or(blocked)
 	for _, via := range slices.Sorted(maps.Keys(byVia)) {
 		if !byVia[via].Empty() {
 			branches = append(branches, op.Branch{Via: via, For: byVia[via]})

@@ -9,29 +9,28 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// A site that begins to share a group needs the names of its members. Introducing them means sending it our units among
-// them. For a large group that takes several commands.
+// A site that begins to share a group needs the names of the group's members. Each site introduces its own: it sends
+// their units to the newcomer. For a large group that takes several commands.
 
 // Introduction is the rest of a group's members, which didn't fit the write limit of one command.
 type Introduction struct {
 	Sites []fusion.Site `cbor:"1,keyasint"`
 	Next  fusion.Number `cbor:"2,keyasint,omitempty"` // the first member that is still to be sent
-	// Anew are newly enrolled sites. Units may be marked as sent to them, though nothing was sent before
-	// enrolment.
+	// Anew are newly enrolled sites. A unit's mark "told to that site" is deleted first, since nothing could be sent
+	// before the enrolment.
 	Anew []fusion.Site `cbor:"3,keyasint,omitempty"`
 }
 
 // introducedAtOnce limits the members of a large group per command, since a call for help may have to wait for it.
 const introducedAtOnce = 100
 
-// introducedInOneOp is below maxBatch, since older sites can't read a batch, and get an op for each unit.
+// introducedInOneOp keeps one step small even for a site that can't read a batch, and gets an op for each unit.
 const introducedInOneOp = 20
 
 // introduceMembers sends our units among a group's members to other sites, and queues those that don't fit.
 func (c *Change) introduceMembers(group fusion.Number, sites []fusion.Site) {
-	next := c.introduceFrom(group, Introduction{Sites: sites})
-	if next != 0 {
-		c.IntroduceLater(group, Introduction{Sites: sites})
+	if unfinished := c.introduceFrom(group, Introduction{Sites: sites}) != 0; unfinished {
+		c.IntroduceLater(group, Introduction{Sites: sites}) // it starts again, but no unit is told twice
 	}
 }
 
@@ -49,7 +48,7 @@ func (c *Change) introduceFrom(group fusion.Number, x Introduction) fusion.Numbe
 		return len(units) <= left
 	})
 	atOnce := 1
-	if state.HasManySites(c, group) {
+	if state.HasManySites(c, group) { // only such a group's members travel in batches
 		atOnce = introducedInOneOp
 	}
 	for some := range slices.Chunk(units, atOnce) {
@@ -79,7 +78,7 @@ func (c *Change) continueIntroduction() {
 	for _, k := range kv.Keys(c, state.IntroductionsKey(), 1) {
 		x, _ := kv.Get[Introduction](c, k)
 		group := k.LastNumber()
-		wide := state.WideSharersOf(c, group)
+		wide := state.WideSharersOf(c, group) // a group with very many sharers stores them as one set
 		x.Sites = slices.DeleteFunc(c.EnrolledPeers(x.Sites), func(s fusion.Site) bool {
 			return !wide.Has(s) && !c.SharedWith(group, s)
 		})
@@ -103,7 +102,7 @@ func (c *Change) introduce(group fusion.Number, before []fusion.Site) {
 
 // introduceToPeer queues the members of all groups that a newly enrolled site shares with us already.
 func (c *Change) introduceToPeer(s fusion.Site) {
-	if c.IsTerminal() {
+	if c.IsTerminal() { // it has no members of its own to introduce
 		return
 	}
 	for _, x := range state.Sharings(c) {

@@ -14,7 +14,8 @@ import (
 )
 
 // This file sends annotations to other sites and merges theirs: the greatest version wins. An annotation travels up
-// or down the tree, but never up and then down. See "Annotations" in fusion/state/DESIGN.md.
+// or down the tree, but never up and then down. A danger zone also goes as a sketch, since no annotation crosses a thin
+// link (danger_zone.go). See "Annotations" in fusion/state/DESIGN.md.
 
 // annotationOp carries the sender's latest version of an annotation, and says who passes it on.
 type annotationOp struct {
@@ -49,7 +50,7 @@ func saveAndSendAnnotation(c *apply.Change, stored state.StoredAnnotation, sites
 	if len(sketched) > 0 { // on a fast link the zone's sketch (see danger_zone.go) mustn't overtake the whole zone
 		o.Precedence = uint8(zonePrecedence(x.Version.Annotation))
 	}
-	c.Send(ledger.Letter{Op: o, About: about, Stays: true}, x, sites)
+	c.Send(ledger.Letter{Op: o, About: about, Stays: true}, x, sites) // it waits for each site, however long
 	sendZoneSketch(c, x, sketched)
 }
 
@@ -69,6 +70,7 @@ func annotationAgain(c *apply.Change, stored state.StoredAnnotation, dest fusion
 
 func checkAnnotationVersion(v state.AnnotationVersion) error {
 	a := v.Annotation
+	// A version's Order is its wall time, raised above that of the version before.
 	timesValid := a.At >= 0 && v.Order >= max(a.At, 1) && v.Order <= state.MaxReportTime
 	if a.ID.IsZero() || a.Site < 1 || a.Site > fusion.MaxSite || !timesValid || !a.IsForAll() {
 		return refuse.Bad("bad_payload", "an annotation has an ID, a site, a time and no addressees")
@@ -87,7 +89,7 @@ func takeAnnotation(c *apply.Change, x annotationOp, o *op.Op, _ uint64) error {
 	}
 	a := x.Version.Annotation
 	old, known := kv.Get[state.StoredAnnotation](c, state.AnnotationKey(a.ID))
-	// Annotation.Site differs between versions only if two sites have each made an annotation with this ID.
+	// Another site mustn't name us as the maker of an annotation that we have, and didn't make.
 	if known && a.Site == c.Self().Number && !old.MadeHere {
 		return refuse.Bad("bad_payload", "annotation %s wasn't made at this site", a.ID)
 	}

@@ -41,7 +41,9 @@ func Subject() apply.Subject {
 // keepsMatters is false at a field terminal, which has no dispatcher, and until an upgrade is confirmed.
 func keepsMatters(c *apply.Change) bool { return state.IsUpgraded(c) && !c.IsTerminal() }
 
-func bookOf(c *apply.Change) *matter.Book { return matter.NewBook(c.Overlay, c.View(), c.Self(), c.At()) }
+func bookOf(c *apply.Change) *matter.Book {
+	return matter.NewBook(c.Overlay, c.View(), c.Self(), c.At())
+}
 
 // closeBook stores the matters that have changed, emits their events, and tells other sites.
 func closeBook(c *apply.Change, b *matter.Book) []matter.Change {

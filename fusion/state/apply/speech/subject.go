@@ -16,6 +16,7 @@ func BurstSubject() apply.Subject {
 				Run: indexBurst, Class: apply.Holdable,
 				Files: func(x state.Burst) []string { return []string{x.File} },
 			},
+			// ObjectKeep spares a burst or a message from retention.
 			command.ObjectKeep: apply.OnCommand[state.KeepChange]{Run: keepObject, Audit: "object.keep",
 				Class: apply.Holdable},
 			command.BurstSketch: apply.OnCommand[state.Sketch]{Run: sendSketch, Class: apply.FollowUp},
