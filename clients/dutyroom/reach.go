@@ -17,6 +17,8 @@ type Reach struct {
 	Sites    func() ([]wire.SiteState, error)
 	Now      func() time.Time
 	Presence *presence.Board
+
+	// These four fill the fields of delivery.Live, which explains them.
 	Handsets func() []fusion.Number
 	Texted   func(message fusion.ID, unit fusion.Number) (left, ended bool)
 	Looks    func(partner fusion.ID) bool
@@ -24,7 +26,7 @@ type Reach struct {
 		Stages(context.Context) map[delivery.Letter]delivery.Stage
 	}
 
-	departures delivery.Departures
+	departures delivery.Departures // letters that have left by a thin link, so that none is shown as waiting again
 }
 
 // Live tells what can be reached now. Call it outside of a view, since the state of the links reads the record.
@@ -40,9 +42,10 @@ func (x *Reach) By(sites []wire.SiteState) delivery.Live {
 	for _, site := range sites {
 		stoppedAcknowledging := site.Stalled != 0 // although a fast link is up
 		live.CutOff[site.Site] = site.IsCutOff() || stoppedAcknowledging
-		live.Thin[site.Site] = thinOnly(site.Links) && len(site.Via) == 0
+		live.Thin[site.Site] = thinOnly(site.Links) && len(site.Via) == 0 // a way by another site may be fast
 	}
-	live.Stages = x.departures.Forward(x.Thin.Stages(context.Background())) // it has its own time limit
+	queued := x.Thin.Stages(context.Background()) // it has its own time limit
+	live.Stages = x.departures.Forward(queued)
 	return live
 }
 

@@ -29,27 +29,29 @@ func CanDial(address string) bool {
 func Learn(known, told []string, from string) []string {
 	remote, _ := netip.ParseAddrPort(from)
 	ip := remote.Addr().Unmap()
-	var first, added []string
-	direct := false
+	var first, added []string // first is the address that the link came from, which is dialled before all others
+	direct := false           // one of the told addresses is known, or is where the link came from
 	for _, address := range told[:min(len(told), MaxAddresses)] {
 		at, _ := netip.ParseAddrPort(address)
-		samePort := at.Port() == remote.Port() || (ip.IsGlobalUnicast() && !ip.IsPrivate()) // a router may change it
+		portFits := at.Port() == remote.Port() || (ip.IsGlobalUnicast() && !ip.IsPrivate()) // a router may change it
+		isUseless := !CanDial(address) || slices.Contains(added, address) || (at.Addr().IsLoopback() && !ip.IsLoopback())
 		switch {
 		case slices.Contains(known, address):
 			direct = true
-		case !CanDial(address) || slices.Contains(added, address) || (at.Addr().IsLoopback() && !ip.IsLoopback()):
-		case at.IsValid() && at.Addr() == ip && samePort && first == nil:
+		case isUseless:
+		case at.IsValid() && at.Addr() == ip && portFits && first == nil:
 			first, direct = []string{address}, true
 		default:
 			added = append(added, address)
 		}
 	}
-	isPlain := func(address string) bool { return !strings.Contains(address, "://") } // others are other bearers'
+	// An address with a scheme belongs to another bearer. If all have one, this bearer isn't meant to dial the site.
+	isPlain := func(address string) bool { return !strings.Contains(address, "://") }
 	if !direct || !slices.ContainsFunc(known, isPlain) {
 		return known
 	}
 	all := slices.Concat(first, known, added)
-	for i := len(all) - 1; i >= 0 && len(all) > MaxAddresses; i-- {
+	for i := len(all) - 1; i >= 0 && len(all) > MaxAddresses; i-- { // addresses that the site no longer names go first
 		if isPlain(all[i]) && !slices.Contains(told, all[i]) && all[i] != from {
 			all = slices.Delete(all, i, i+1)
 		}

@@ -27,7 +27,7 @@ func (t *Temporaries) Plan(
 		if units, err = membersOf(v, by, q); err != nil {
 			return err
 		}
-		if g, err = v.HelpersOf(q.Alert); err != nil || g.Number != 0 {
+		if g, err = v.HelpersOf(q.Alert); err != nil || g.Number != 0 { // the alert's helpers have a group already
 			return err
 		}
 		mayTake, err := v.TemporaryNumbers(t.Node)
@@ -60,7 +60,8 @@ func (t *Temporaries) Plan(
 	return g, units, repeated, err
 }
 
-// membersOf lists the units that a request names, each once. It usually adds the actor too.
+// membersOf lists the units that a request names, each once. It usually adds the actor too. A partial request takes
+// anybody, since the caller sorts out those who can't be members, and names them in its reply.
 func membersOf(v *state.View, by *dispatch.Actor, q Temporary) ([]fusion.Number, error) {
 	seen := make(map[fusion.Number]bool)
 	var out []fusion.Number
@@ -70,7 +71,8 @@ func membersOf(v *state.View, by *dispatch.Actor, q Temporary) ([]fusion.Number,
 			out = append(out, n)
 		}
 	}
-	// With q.Below the actor is left out: if the group has no members, each site must sign for an order to it.
+	// A group for the sites below (q.Below) stays without the actor. While it has no members at all, an order to it is
+	// confirmed by each site's duty room.
 	if !q.Partial && len(q.Below) == 0 {
 		add(by.Unit.Number)
 	}
@@ -88,7 +90,7 @@ func membersOf(v *state.View, by *dispatch.Actor, q Temporary) ([]fusion.Number,
 		if !q.Partial {
 			continue
 		}
-		leftOut, err := v.LeftOut(g)
+		leftOut, err := v.LeftOut(g) // they were meant for that group too, so the reply must name them again
 		if err != nil {
 			return nil, err
 		}

@@ -30,6 +30,7 @@ func expiredGroups(r kv.Source, now state.Moment, _ int) []state.Group {
 	})
 }
 
+// isOver reports whether a group is to be deleted: its time is up, or an earlier command has begun deleting it.
 func isOver(r kv.Source, g state.Group, now state.Moment) bool {
 	timeIsUp := g.Kind == state.TemporaryGroup && endOfGroup(r, g, now) <= now.At
 	return timeIsUp || state.IsEnding(r, g.Number)
@@ -45,7 +46,7 @@ func endOfGroup(r kv.Source, g state.Group, now state.Moment) state.Millis {
 		return 0
 	}
 	copied, _ := kv.Get[CopyOf](r, table.Copy.Of(g.Number))
-	const longest = 7 * 24 * 3600e3 // ms
+	const longest = 7 * 24 * 3600e3 // ms that a temporary group can last
 	return state.Millis(now.Jumps.End(int64(g.Ends+copied.Late), longest))
 }
 
@@ -69,7 +70,7 @@ func (c *Change) prolongGroupsOf(r state.RollCall) {
 	ends := c.At() + keepGroupAfterOrder
 	for _, n := range r.To() {
 		g, _ := kv.Get[state.Group](c, table.Group.Of(n))
-		if g.Kind != state.TemporaryGroup || g.Ends >= ends || kv.Has(c, table.Copy.Of(n)) {
+		if g.Kind != state.TemporaryGroup || g.Ends >= ends || kv.Has(c, table.Copy.Of(n)) { // a copy is another site's
 			continue
 		}
 		g.Ends, g.Revision = ends, c.NextSeq()
@@ -95,7 +96,7 @@ func (c *Change) endedGroupName(n fusion.Number) string {
 }
 
 // opensStandInGroup reports whether a batch only opens and fills a temporary group under one of the numbers that are
-// reserved for nodes without a quorum (state.FirstStandIn).
+// reserved for nodes without a quorum. Such a node may carry that out, so that it can give an order to an area.
 func opensStandInGroup(batch []command.Command) bool {
 	g, err := Payload[state.Group](batch[0])
 	isNew := batch[0].Type == command.GroupSet && err == nil && g.Revision == 0

@@ -19,7 +19,7 @@ func (c *Change) awaitReader(m *state.Message) {
 		return
 	}
 	byDispatcher := c.isByDispatcher(*m)
-	if byDispatcher && !c.byPhone { // a commander in the field may need help like anybody else
+	if byDispatcher && !c.byPhone { // but one who writes on a phone may be in the field, and need help
 		return
 	}
 	toDutyRoom := slices.ContainsFunc(to, func(n fusion.Number) bool { return state.KindOf(c, n) != "group" })

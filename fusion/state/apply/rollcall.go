@@ -49,10 +49,10 @@ func rollCallUsesNew(r state.RollCall) bool {
 	return r.Came != 0 || slices.ContainsFunc(r.Called, hasCount)
 }
 
-// setRollCall stores the progress of a roll-call. After its end it can't change.
+// setRollCall stores a new roll-call or order, or its progress. After its end it can't change.
 func (c *Change) setRollCall(r state.RollCall) error {
 	c.Target = r.ID.String()
-	badLines := r.Lines < 1 || r.Lines > state.MaxRollLines
+	badLines := r.Lines < 1 || r.Lines > state.MaxRollLines // how many people are called at once
 	maxUnits := state.MaxRolled
 	if r.IsOrder() {
 		maxUnits = state.MaxOrdered
@@ -82,7 +82,7 @@ func (c *Change) setRollCall(r state.RollCall) error {
 	if there && old.End != 0 {
 		return refuse.Conflict("roll_call_over", "the roll-call has ended")
 	}
-	r.Exercise, r.Site, r.Came = old.Exercise, old.Site, old.Came
+	r.Exercise, r.Site, r.Came = old.Exercise, old.Site, old.Came // only the record sets these, and the next three
 	r.UntilCalledOff, r.CalledOff, r.CalledOffBy = old.UntilCalledOff, 0, ""
 	if !there {
 		r.Exercise, r.UntilCalledOff = c.markOfOrder(), c.willBeCalledOff(r)
@@ -95,7 +95,7 @@ func (c *Change) setRollCall(r state.RollCall) error {
 			}
 		}
 	}
-	if r.IsOrder() {
+	if r.IsOrder() { // the caller's list may be outdated: two entries may be one person by now, or have confirmed
 		merged := state.MergedNumbers(c, slices.Concat(r.Called, old.Called))
 		stored := old
 		stored.Called = slices.Clone(old.Called)
@@ -106,7 +106,7 @@ func (c *Change) setRollCall(r state.RollCall) error {
 		state.TickOffSigned(c, r.Called, r.Message)
 	}
 	if !there {
-		c.FileFromUser(r.By, state.OrderItem, r.ID)
+		c.FileFromUser(r.By, state.OrderItem, r.ID) // under the incident that its giver works on
 		c.prolongGroupsOf(r)
 	}
 	c.SaveRollCall(r)
@@ -124,8 +124,7 @@ func (c *Change) willBeCalledOff(r state.RollCall) bool {
 	if !r.IsOrder() {
 		return false
 	}
-	return r.GivenHere() ||
-		(r.Exercise == "" && (state.IsUpgraded(c) || !state.MayRun03(c, r.Site)))
+	return r.GivenHere() || (r.Exercise == "" && (state.IsUpgraded(c) || !state.MayRun03(c, r.Site)))
 }
 
 // retellCallLists makes clients read the open call lists of orders again, since their texts have changed.
