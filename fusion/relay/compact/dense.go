@@ -19,8 +19,8 @@ import (
 // The dense rule codes an op of any type for a thin link, bit by bit and without a schema. Sealer.writeDense makes the
 // frame, packDense codes the op in it, and expandDense is packDense's inverse.
 
-// timeBits holds a time in ms until the year 2109.
-const timeBits = 42
+// denseTimeBits holds a time in ms until the year 2109.
+const denseTimeBits = 42
 
 // denseTail is the part of an op that package dense codes.
 type denseTail struct {
@@ -42,7 +42,7 @@ func PayloadID(origin fusion.Site, payload []byte) fusion.ID {
 func (p *opCodec) denseFields() dense.Context {
 	p.Number(&p.seq)
 	at, hlcOffset := uint64(p.op.At), p.op.HLC-uint64(clock.At(p.op.At))
-	p.Bits(&at, timeBits)
+	p.Bits(&at, denseTimeBits)
 	p.Number(&hlcOffset)
 	p.op.At, p.op.HLC = int64(at), uint64(clock.At(int64(at)))+hlcOffset
 	bits.Field(p.Packer, &p.op.Type, 8)
