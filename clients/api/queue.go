@@ -17,6 +17,7 @@ import (
 type queueRoutes struct {
 	base
 	sites  *dutyroom.Sites
+	reach  *dutyroom.Reach
 	alerts *dispatch.Alerts
 }
 
@@ -37,12 +38,13 @@ func readQueue[T any](s *queueRoutes, read func(*state.View, queue.Live) (T, err
 	if err != nil {
 		return none, err
 	}
+	reach := s.reach.By(sites)
 	return view(s, func(v *state.View) (T, error) {
 		dark, err := situation.DarkSites(v, sites)
 		if err != nil {
 			return none, err
 		}
-		return read(v, queue.Live{Now: msOf(s.now()), Dark: dark, Alerts: s.alerts.Unrecorded(v)})
+		return read(v, queue.Live{Now: msOf(s.now()), Dark: dark, Reach: reach, Alerts: s.alerts.Unrecorded(v)})
 	})
 }
 

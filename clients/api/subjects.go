@@ -86,7 +86,7 @@ func (s *Server) talkSubjects() []declarer {
 		&inboxRoutes{base: b, inboxes: s.inboxes},
 		&fileRoutes{base: b, phoneQuota: s.dispatch.PhoneQuota, files: d.Files, uploads: s.dispatch.Uploads},
 		&alertRoutes{base: b, alerts: s.dispatch.Alerts},
-		&queueRoutes{base: b, sites: rules.sites, alerts: s.dispatch.Alerts},
+		&queueRoutes{base: b, sites: rules.sites, reach: rules.reach, alerts: s.dispatch.Alerts},
 		&matterRoutes{base: b, matters: &dutyroom.Matters{Commit: b.commit, Viewer: b.viewer, Alerts: s.dispatch.Alerts,
 			Receipts: s.dispatch.Receipts, Now: b.now}},
 		&callRoutes{base: b, desk: d.Desk, dialling: rules.dialling, masks: rules.masks, alerts: s.dispatch.Alerts},

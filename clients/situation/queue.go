@@ -14,7 +14,7 @@ import (
 // waiting shows the duty room's queue, also in the rows that released screens know. The words and numbers of texts,
 // calls for help and calls stay off the screen, which visitors see.
 func (g *collector) waiting() error {
-	items, err := queue.Items(g.view, queue.Live{Now: g.out.Time, Alerts: g.Alerts, Dark: g.darkSites()})
+	items, err := queue.Items(g.view, queue.Live{Now: g.out.Time, Alerts: g.Alerts, Dark: g.darkSites(), Reach: g.Reach})
 	g.queue = items
 	g.matters(items)
 	byObject := map[string][]queue.QueuePart{}
@@ -171,7 +171,7 @@ func (g *collector) forVisitors(p queue.QueuePart) queue.QueuePart {
 	switch p.Object {
 	case queue.OrderObject: // an order often says only at its end what to do
 		shown.Words = p.Words
-	case queue.ReportObject, queue.IncidentObject, queue.NoticeObject:
+	case queue.ReportObject, queue.IncidentObject, queue.NoticeObject, queue.StepObject, queue.SentObject:
 		shown.Words = shortened(p.Words)
 	case queue.AlertObject:
 		if p.Kind == queue.Zone { // any other alert quotes what a person has written

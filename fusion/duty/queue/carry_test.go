@@ -286,6 +286,21 @@ func TestAMissedCallClimbsUntilItIsReturned(t *testing.T) {
 	c.above.wantUntaken(0)
 }
 
+func TestTheMissedCallOfSomebodyInDangerJoinsTheirRowAbove(t *testing.T) {
+	c := newCounty(t)
+	caller := c.below.addPerson(1)
+	c.below.Do(command.AlertRaise, state.Alert{Unit: caller})
+	now := state.MillisOf(c.Now)
+	c.below.Do(command.CallLog, state.CallRecord{From: caller, To: c.below.position(), Position: c.below.position(),
+		Start: now, End: now, Result: "missed"})
+	c.run(200 * time.Second)
+	items := c.items(c.above)
+	tellsOfCall := func(p queue.QueuePart) bool { return strings.Contains(p.Words, "未接来电") }
+	if len(items) != 1 || items[0].Lead.Kind != queue.SOS || !slices.ContainsFunc(items[0].Parts, tellsOfCall) {
+		t.Errorf("the county has %+v, want one SOS with the missed call", items)
+	}
+}
+
 func TestAnExercisesTextStaysAnExercise(t *testing.T) {
 	c := newCounty(t)
 	c.below.Do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})

@@ -20,7 +20,8 @@ type county struct {
 	*virtual.Network
 	t            *testing.T
 	above, below *desk
-	link         queue.Link // how the county reaches the township
+	link         queue.Link  // how the county reaches the township
+	cutOff       fusion.Site // the queue is read as if no link led to this site
 }
 
 // desk is a site whose dispatcher does only what a test says.
@@ -128,5 +129,7 @@ func (d *desk) wantUntaken(n int) state.Alert {
 }
 
 func (c *county) items(d *desk, dark ...queue.Silence) []queue.QueueItem {
-	return must(queue.Items(d.State(), queue.Live{Now: state.MillisOf(c.Now), Dark: dark}))
+	live := queue.Live{Now: state.MillisOf(c.Now), Dark: dark}
+	live.Reach.CutOff = map[fusion.Site]bool{c.cutOff: true}
+	return must(queue.Items(d.State(), live))
 }

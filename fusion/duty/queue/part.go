@@ -22,17 +22,19 @@ const (
 	SiteObject     = "site"
 	ArrivalObject  = "arrival"
 	SignoffObject  = "signoff"
+	StepObject     = "step"
+	SentObject     = "sent_report"
 )
 
 // QueuePart is one thing that needs a human, or that has come in a matter which is still open.
 type QueuePart struct {
 	Kind Kind `json:"kind"` // why it needs a human
-	// Object is one of: alert, message, report, call, unit, burst, order, notice, incident, site, arrival, signoff.
+	// Object is one of: alert, message, report, call, unit, burst, order, notice, incident, site, arrival, signoff, step, sent_report.
 	Object   string         `json:"object"`
 	Key      string         `json:"key"`                // the object's ID or number
 	Since    state.Millis   `json:"since"`              // when it came to this site; for an alert, its first press
 	Unit     fusion.Number  `json:"unit,omitempty"`     // the person or device that it is from
-	Who      string         `json:"who,omitempty"`      // the name of that person, office or site; of a call-off, the sites that lack it
+	Who      string         `json:"who,omitempty"`      // the name of that person, office or site; or the sites that lack a call-off, a notice or our report
 	Outside  bool           `json:"outside,omitempty"`  // it came by a public network
 	Number   string         `json:"number,omitempty"`   // the number that an outside text came from
 	Group    fusion.Number  `json:"group,omitempty"`    // the group of an SOS
@@ -52,6 +54,10 @@ type QueuePart struct {
 	// Carrier marks an alert that the system has raised for other parts, here or at a site below.
 	Carrier bool `json:"carrier,omitempty"`
 
+	ToCall      int `json:"to_call,omitempty"`     // the people of a notice who are still to be called
+	Unreachable int `json:"unreachable,omitempty"` // those whom nothing reaches
+	Outlets     int `json:"outlets,omitempty"`     // its outlets that have failed
+
 	Matter fusion.ID `json:"matter,omitzero"`  // the stored matter that it belongs to
 	News   int       `json:"news,omitempty"`   // that matter's count of news
 	Unread bool      `json:"unread,omitempty"` // it belongs to a matter, and no dispatcher of this site has seen it
@@ -63,6 +69,7 @@ type QueuePart struct {
 	repeats    bool        // and adds nothing to the other parts
 	carried    bool        // a carrier has had it
 	carriedIn  fusion.ID   // what that carrier is about
+	inDanger   bool        // it is a missed call of somebody whose life is at risk
 	unmarked   bool        // it was sent during an exercise, but counts as real
 	site       fusion.Site // that it has come from; 0: this one, or outside
 	summary    string      // what a carrier says of it, if that is more than Words
@@ -71,9 +78,10 @@ type QueuePart struct {
 // Site returns the site that a part has come from. It is 0 for one from outside.
 func (p QueuePart) Site() fusion.Site { return p.site }
 
-// isMinor reports whether a part is a text without words of distress, or a missed call.
+// isMinor reports whether a part is a text without words of distress, or a missed call of somebody who isn't
+// known to be in danger.
 func (p QueuePart) isMinor() bool {
-	return (p.Kind == Text || p.Kind == MissedCall) && !p.Carrier
+	return (p.Kind == Text || p.Kind == MissedCall) && !p.Carrier && !p.inDanger
 }
 
 func (p QueuePart) place() matter.Place {

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify/delivery"
+	"github.com/guantong-net/guantong/fusion/people/presence"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/state/matter"
@@ -16,6 +18,7 @@ type Live struct {
 	Now    state.Millis
 	Alerts []state.Alert // those that sound, and aren't recorded yet
 	Dark   []Silence
+	Reach  delivery.Live // if it is zero, every site counts as reachable and nobody as online
 }
 
 // Silence is a site that can't be reached.
@@ -30,6 +33,7 @@ type reader struct {
 	Live
 	view     *state.View
 	source   *kv.Overlay // reads the view, and keeps the first error
+	delivery *delivery.Reader
 	site     state.Site
 	began    state.Millis              // when this site began to raise carriers
 	followed map[fusion.ID]state.Alert // see latest
@@ -52,7 +56,9 @@ func newReader(v *state.View, live Live) (*reader, error) {
 
 // otherParts reads the things that keep their own accounts and aren't matters, by what they are about.
 func (r *reader) otherParts() map[fusion.ID][]QueuePart {
-	for _, read := range []func() error{r.orders, r.heldWarnings, r.signoffs, r.notices, r.deadlines, r.darkSites} {
+	r.delivery = r.newDeliveryReader()
+	for _, read := range []func() error{r.orders, r.heldWarnings, r.signoffs, r.notices, r.stuckSteps, r.deadlines,
+		r.unarrivedReports, r.darkSites} {
 		r.source.Fail(read())
 	}
 	parts := map[fusion.ID][]QueuePart{}
@@ -60,6 +66,28 @@ func (r *reader) otherParts() map[fusion.ID][]QueuePart {
 		parts[p.about] = append(parts[p.about], p)
 	}
 	return parts
+}
+
+// namesInSummary limits what a summary names, so that a warning's long list isn't read.
+const namesInSummary = 20
+
+func (r *reader) newDeliveryReader() *delivery.Reader {
+	reach := r.Reach
+	if reach.Now = r.Now; reach.Presence == nil {
+		reach.Presence = func(fusion.Number) presence.Entry { return presence.Entry{} }
+	}
+	reader := delivery.NewReader(r.view, reach)
+	reader.Names = namesInSummary
+	return reader
+}
+
+// firstSites names as many sites as a row has room for.
+func firstSites(names []string) string {
+	const named = 5
+	if len(names) > named {
+		return strings.Join(names[:named], "、") + "…"
+	}
+	return strings.Join(names, "、")
 }
 
 func (r *reader) add(p QueuePart) {
@@ -91,27 +119,4 @@ func (r *reader) darkSites() error {
 			Since: x.Since})
 	}
 	return nil
-}
-
-func (r *reader) deadlines() error {
-	chains, err := r.view.ReportChains()
-	for _, ch := range chains {
-		add := func(step string, due state.Millis) {
-			r.add(QueuePart{Kind: Deadline, Object: IncidentObject, Key: ch.Incident.String(), Since: ch.Began,
-				Incident: ch.Incident, Words: ch.Title, Step: step, Due: due, Exercise: ch.Exercise,
-				about: matter.AboutIncident(ch.Incident)})
-		}
-		if ch.PhoneDue != 0 {
-			add("phone", ch.PhoneDue)
-		}
-		if drafted := !ch.Draft.IsZero() && !ch.Closed; drafted {
-			add("unsigned", ch.Due)
-		} else if ch.Due != 0 {
-			add("written", ch.Due)
-		}
-		if ch.ReceiptDue != 0 {
-			add("receipt", ch.ReceiptDue)
-		}
-	}
-	return err
 }

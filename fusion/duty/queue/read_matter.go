@@ -39,6 +39,7 @@ func (r *reader) partsOf(m matter.Matter) (parts []QueuePart) {
 			if c, err := r.view.Call(x.ID); err == nil {
 				r.describeCall(&p, c, "未接来电") // "missed call"
 			}
+			p.inDanger = slices.ContainsFunc(m.Parts, isInDanger)
 		case x.Object == matter.UnitObject:
 			p.Key, p.mark, p.summary = x.Unit.String(), x.ID, "需要支援" // "needs support"
 			p.Lat, p.Lon = r.lastFix(x.Unit)
@@ -50,6 +51,8 @@ func (r *reader) partsOf(m matter.Matter) (parts []QueuePart) {
 	}
 	return parts
 }
+
+func isInDanger(p matter.Part) bool { return p.Kind.RisksLife() && !p.Over && !p.IsOwnCarrier() }
 
 // withCarrier gives a part the progress of its carrier.
 func (r *reader) withCarrier(p QueuePart) QueuePart {
@@ -186,6 +189,5 @@ func (r *reader) describeCallOff(p *QueuePart, id fusion.ID) {
 		site, _ := r.view.Peer(s)
 		names = append(names, cmp.Or(site.Name, state.SiteName(s)))
 	}
-	const named = 5
-	p.Words, p.Who, p.Count = order.Order, strings.Join(names[:min(len(names), named)], "、"), len(names)
+	p.Words, p.Who, p.Count = order.Order, firstSites(names), len(names)
 }

@@ -35,7 +35,7 @@ func (c *county) wantEmpty(d *desk) {
 
 func (d *desk) list(notice fusion.ID, person fusion.Number) {
 	d.Do(command.NoticeList, state.NoticeListing{Notice: notice, Rules: []state.CallRule{{Confirm: true, Rounds: 1}},
-		Recipients: []state.Recipient{{Unit: person, Rule: 1}}})
+		Recipients: []state.Recipient{{Unit: person, Rule: 1}}, Complete: true})
 }
 
 func (d *desk) confirm(notice fusion.ID, person fusion.Number) {
@@ -120,5 +120,38 @@ func TestAWarningsCountAndTotalAreOfOneList(t *testing.T) {
 	d.confirm(id, confirmed)
 	if p := c.wantOnly(d, queue.Unconfirmed); p.Count != 2 || p.Total != 3 {
 		t.Errorf("the warning is %+v, want 2 of 3 unconfirmed", p)
+	}
+}
+
+func TestAWarningIsAnItemWhileItsListIsMadeAndWhileASiteLacksIt(t *testing.T) {
+	c := newCounty(t)
+	d := c.above
+	d.Disconnect(c.below.Site)
+	w := c.redRain()
+	w.Parts[0].Area = warning.Area{{Divisions: []warning.Division{"331124000000"}}}
+	d.Do(command.NoticeAdd, state.Notice{Warning: w})
+	id := must(d.State().OpenNotices())[0]
+	c.wantOnly(d, queue.Unconfirmed)
+	d.Do(command.NoticeList, state.NoticeListing{Notice: id, Complete: true})
+	c.wantEmpty(d)
+	c.cutOff = c.below.Number
+	if p := c.wantOnly(d, queue.Unconfirmed); p.Who != "古市镇" {
+		t.Errorf("the warning is %+v, want it to name the township", p)
+	}
+}
+
+func TestAnOrderAsksWhileASiteLacksItThoughAllOnItsListHaveConfirmed(t *testing.T) {
+	c := newCounty(t)
+	d := c.above
+	c.shareGroup()
+	d.Disconnect(c.below.Site)
+	order := state.RollCall{ID: fusion.ID{}.Derive("order"), Group: liaison, Lines: 1, Start: state.MillisOf(c.Now),
+		Order: "撤离", Called: []state.RollEntry{{Unit: d.addPerson(1), State: state.RollAnswered}}}
+	order.Message = state.OrderMessageID(order.ID)
+	d.DoAs(order.Message, command.MessagePost,
+		state.Message{From: d.dispatcher(), To: order.To(), Text: "撤离", Precedence: fusion.Flash, Sign: true})
+	d.DoAs(order.ID, command.RollCallSet, order)
+	if p := c.wantOnly(d, queue.Order); p.Count != 0 {
+		t.Errorf("the order is %+v, want nobody unconfirmed", p)
 	}
 }

@@ -2,6 +2,7 @@ package queue_test
 
 import (
 	"maps"
+	"slices"
 	"testing"
 	"time"
 
@@ -81,4 +82,25 @@ func TestMoreCasualtiesUndoAWaiver(t *testing.T) {
 	c.wantEmpty(d)
 	c.hear(person, thread, counts{"dead": 1})
 	c.wantOnly(d, queue.Deadline)
+}
+
+func TestASignedReportIsAnItemWhileItCannotReachTheSiteAbove(t *testing.T) {
+	c := newCounty(t)
+	d := c.below
+	hasIt := func() bool {
+		isIt := func(p queue.QueuePart) bool { return p.Object == queue.SentObject && p.Who == "松阳县" }
+		items := c.items(d)
+		return len(items) == 1 && slices.ContainsFunc(items[0].Parts, isIt)
+	}
+	d.Disconnect(c.above.Site)
+	if d.sign(d.draft(fusion.ID{}, counts{"trapped": 5})); hasIt() {
+		t.Error("a report that is on its way is an item")
+	}
+	if c.cutOff = c.above.Number; !hasIt() {
+		t.Errorf("the township has %+v, want the report in its incident's item", c.items(d))
+	}
+	d.Connect(c.above.Site)
+	if c.run(30 * time.Second); hasIt() {
+		t.Error("a report that has arrived is an item")
+	}
 }

@@ -3299,6 +3299,8 @@ export interface QueuePart {
     | 'site'
     | 'arrival'
     | 'signoff'
+    | 'step'
+    | 'sent_report'
   key: string
   since: number
   unit?: Num
@@ -3319,6 +3321,9 @@ export interface QueuePart {
   stage: number
   taken_by?: string
   carrier?: boolean
+  to_call?: number
+  unreachable?: number
+  outlets?: number
   matter?: ID
   news?: number
   unread?: boolean
