@@ -1,41 +1,48 @@
 import { defineStore } from 'pinia'
 import { useAnswerMatters } from './answers/matters'
-import { useHeldMatters } from './arrivals/matters'
+import { useHeldRow } from './arrivals/held_row'
 import { useCallMatters } from './calls/call_matters'
 import { useConferenceMatters } from './conference/matters'
 import { useNotifyMatters } from './desktop/matters'
-import { useLeftOutMatters, useLostOrderMatters, useOrderedMatters, useUnheardMatters } from './groups/desk_matters'
-import { useOrderMatters } from './groups/matters'
-import { useLinkMatters } from './links/matters'
+import {
+  useGroupEditMatters, useLeftOutMatters, useLostOrderMatters, useOrderedMatters, useUnheardMatters,
+} from './groups/desk_matters'
+import { useOrderRow } from './groups/order_row'
+import { useDarkSiteRow } from './links/dark_row'
 import { useMatterRows } from './matter/matters'
 import { useOwnMessageMatters } from './messages/own_matters'
 import { usePartnerMatters } from './partners/matters'
 import { useEnrolmentMatters } from './phone/invite/matters'
-import { usePlanMatters } from './plans/matters'
+import { useStepRow, useTaskMatters } from './plans/matters'
 import { useRequestMatters } from './queue/matters'
 import { gather } from './queue/order'
-import { useQueue } from './queue/store'
-import { useReportMatters } from './reports/matters'
-import { useSignoffMatters } from './signoff/matters'
+import { useDeadlineRow, useUnarrivedRow } from './reports/report_rows'
+import { useSignoffRow } from './signoff/signoff_row'
 import { useStatusMatters } from './status/matters'
-import { useNoticeMatters } from './warnings/matters'
+import { useNoticeRow } from './warnings/notice_row'
 import { useOwnNoticeMatters } from './warnings/own_matters'
 
-/** The rows of the queue, from all features. A source is made once, in this store, and outlives a log-in. */
-export const useMatters = defineStore('matters', () => {
-  const queue = useQueue()
-  const rows = gather([
-    // This desk itself.
-    useStatusMatters(), useRequestMatters(), useLinkMatters(),
+/** The rows of the queue, from all features. Sources and drawers are made once, in this store, and outlive a log-in. */
+export const useMatters = defineStore('matters', () => ({
+  rows: gather([
+    // The server's matters. A call for help is among them even if the queue can't be read.
+    useMatterRows(),
 
-    // People who need help, and incidents.
-    useMatterRows(), useReportMatters(),
+    // This desk's own trouble.
+    useStatusMatters(), useRequestMatters(), useLostOrderMatters(), useLeftOutMatters(),
 
-    // Orders, warnings, calls and other work.
-    useOrderedMatters(), useOwnNoticeMatters(), useOrderMatters(), useLostOrderMatters(),
-    useLeftOutMatters(), useHeldMatters(), useSignoffMatters(), useNoticeMatters(), useAnswerMatters(),
-    useCallMatters(), useConferenceMatters(), useUnheardMatters(), useOwnMessageMatters(),
-    usePlanMatters(), usePartnerMatters(), useEnrolmentMatters(), useNotifyMatters(),
-  ], () => queue.items)
-  return { rows }
-})
+    // What is addressed to this user.
+    useOrderedMatters(), useOwnNoticeMatters(), useAnswerMatters(), useOwnMessageMatters(), useTaskMatters(),
+
+    // What rings or runs at this desk.
+    useCallMatters(), useConferenceMatters(), useUnheardMatters(),
+
+    // What waits on a page of its own, and isn't in the server's queue.
+    usePartnerMatters(), useEnrolmentMatters(), useGroupEditMatters(),
+
+    useNotifyMatters(),
+  ], [
+    useOrderRow(), useNoticeRow(), useHeldRow(), useSignoffRow(), useStepRow(), useDeadlineRow(), useUnarrivedRow(),
+    useDarkSiteRow(),
+  ]),
+}))

@@ -2,11 +2,10 @@ import { i18n } from '../i18n'
 import { dotted, some, type Step } from '../queue/matter'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
-import { userAt } from '../sites/person'
 import { useSites } from '../sites/store'
 import type { Alert } from '../wire/types'
 import { firstPress } from './presses'
-import { askedSites, personAndSite } from './way'
+import { askedSites } from './way'
 import { alertWords } from './words'
 import { ofZone } from './zone'
 
@@ -21,14 +20,7 @@ export function siteName(n: number): string {
   return n === site?.number ? site.name : useSites().nameOf(n)
 }
 
-/** A user's full name, with their site if that is another one. */
-export function userWithSite(user?: string): string {
-  const { person, site } = personAndSite(user)
-  if (!site) return useRecord().personOf(person)
-  return t('alerts.person_of', { person: userAt(site, person), site: siteName(site) })
-}
-
-export const takenWords = (user?: string): string => t('queue.taken', { by: userWithSite(user) })
+export const takenWords = (user?: string): string => t('queue.taken', { by: useRecord().personOf(user) })
 
 /** What came, whom it climbed to, and who took it. */
 export function historyOf(a: Alert): Step[] {

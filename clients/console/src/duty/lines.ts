@@ -11,7 +11,7 @@ import { isTakenAtDesk } from '../record/inbox'
 import { useRecord } from '../record/store'
 import { nameWithSite } from '../sites/person'
 import { clock, day, span, stamp } from '../ui/time'
-import { cameLate, minute, word, writerOf } from '../warnings/words'
+import { cameLate, minute, word } from '../warnings/words'
 import type {
   Alert, AlertState, CallRecord, Entry, Handover, IncidentChange, IncidentInfo, IncidentThing, ItemKind, LoggedNotice, Message,
   Receipt, RollCall, RollEntry, ShiftLog, Shortfall,
@@ -36,7 +36,7 @@ export function linesOf(h: Happenings): Line[] {
   const record = useRecord()
   /** Makes a line. Only a line with an `itemKind` can be filed under an incident. */
   const line = (kind: string, at: number, id: string, by: string | undefined, text: string, itemKind?: ItemKind): Line =>
-    ({ kind, at, id: kind + id, by: writerOf(by ?? ''), text: text.replace(/\s+/g, ' ').trim(), thing: itemKind && { kind: itemKind, key: id } })
+    ({ kind, at, id: kind + id, by: useRecord().personOf(by ?? ''), text: text.replace(/\s+/g, ' ').trim(), thing: itemKind && { kind: itemKind, key: id } })
   /** Taking and ending have lines of their own, since they may fall into a later shift. */
   function alertLines(a: Alert): Line[] {
     const kind = ofZone(a) ? 'zone' : 'alert'

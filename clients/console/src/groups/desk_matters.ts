@@ -1,6 +1,7 @@
 import { h } from 'vue'
 import { reachWords } from '../delivery/summary'
 import { useFloor } from '../floor/store'
+import { showHealth } from '../health/address'
 import { i18n } from '../i18n'
 import { askInbox } from '../record/inbox'
 import PersonName from '../people/PersonName.vue'
@@ -15,7 +16,6 @@ import { nameWithSite } from '../sites/person'
 import { backupNote } from '../status/restore'
 import { clock, now } from '../ui/time'
 import CallListDialog from '../warnings/CallListDialog.vue'
-import { writerOf } from '../warnings/words'
 import type { RollCall } from '../wire/types'
 import { useLaterTexts } from './later'
 import { useLeftOut } from './leftout'
@@ -38,7 +38,7 @@ export function useOrderedMatters(): Source {
     const later = (item?.later ?? []).map((x) => some(x.groups, t('order.followed_here', { ...x, at: clock(x.at) })).join(' '))
     const [note, group] = [backupNote(r.start), (r.group ? groupsOf(r) : [session.unit]).map(record.nameOf).join('、')]
     return some(note && t(`ordered.${note}`), item?.more_later && t('order.more_followed'), ...later,
-      t('ordered.by', { by: writerOf(r.by), group })).join('\n')
+      t('ordered.by', { by: record.personOf(r.by), group })).join('\n')
   }
   return {
     rows: () => ordered.open.map((r) => ({
@@ -73,7 +73,7 @@ export function useLeftOutMatters(): Source {
       const [title, toCall] = [t('temporary.left_out', { n: group.units.length, name: group.name }), group.units.filter(inBook)]
       const [next, ...actions] = some(
         toCall.length && { label: t('order.call_all'), run: () => openDialog(CallListDialog, { units: toCall }) },
-        { label: t('queue.close'), run: () => { group.seen = true } })
+        { label: t('queue.close'), run: () => { leftOut.dismiss([group.number]) } })
       return {
         id: `left-out-${group.number}`, rank: 'order', tone: 'waiting', title, line: t('temporary.reach_them'), news: title,
         next, actions, attrs: { 'data-testid': 'left-out' },
@@ -98,4 +98,16 @@ export function useUnheardMatters(): Source {
       }]
     }),
   }
+}
+
+/** One row for the edits of shared groups that wait for a decision, or were refused. */
+export function useGroupEditMatters(): Source {
+  const record = useRecord()
+  function rows(): Matter[] {
+    const n = [...record.requests.values()].filter((r) => r.state === 'pending').length
+      + [...record.overlays.values()].filter((o) => o.state === 'refused').length
+    const next = { label: t('notice.do_health'), run: () => { showHealth('sites') } }
+    return n ? [{ id: 'group edits', rank: 'other', tone: 'plain', title: t('links.edits', n), next }] : []
+  }
+  return { rows }
 }

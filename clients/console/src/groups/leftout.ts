@@ -3,22 +3,29 @@ import { computed, reactive } from 'vue'
 import { useQueue } from '../queue/store'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
+import { useDraft } from '../ui/draft'
 import { all, post } from '../wire/http'
 import type { ID, Num, RollCall, TemporaryReply } from '../wire/types'
 
-/** `seen`: the dispatcher has dealt with them, or an order lists them. */
-interface Entry { number: Num; name: string; units: Num[]; seen?: boolean }
+interface Entry { number: Num; name: string; units: Num[] }
 
 /** The people who couldn't join a temporary group: those of other sites, and those only in the address book. */
 export const useLeftOut = defineStore('left-out', () => {
   const record = useRecord()
   const known = reactive(new Map<Num, Entry>())
-  const entries = computed(() => [...known.values()].filter((e) => record.groups.get(e.number)?.name === e.name))
+  /** The entries that this desk has yet to deal with. They outlive a reload. */
+  const [owed] = useDraft<Entry[]>('left out', () => [])
+  const lasts = (e: Entry) => record.groups.get(e.number)?.name === e.name
+  const entries = computed(() => [...known.values(), ...owed.value].filter(lasts))
+  const dismiss = (groups: Num[]): void => { owed.value = owed.value.filter((e) => lasts(e) && !groups.includes(e.number)) }
   const of = (groups: Num[]): Num[] => [...new Set(entries.value.filter((e) => groups.includes(e.number))
     .flatMap((e) => e.units.filter((unit) => !record.members.has(`${e.number}/${unit}`))))]
 
   function note({ number, name, left_out: units = [] }: TemporaryReply, seen = false): void {
-    if (units.length) known.set(number, { number, name, units: [...new Set([...of([number]), ...units])], seen })
+    if (!units.length) return
+    const entry = { number, name, units: [...new Set([...of([number]), ...units])] }
+    known.set(number, entry)
+    if (!seen) owed.value = [...owed.value.filter((e) => e.number !== number), entry]
   }
   /** Asks for those of a group that was made at another desk, or before a reload. */
   async function load(number: Num): Promise<void> {
@@ -31,7 +38,7 @@ export const useLeftOut = defineStore('left-out', () => {
     const also = of(groups)
     const order = await post<RollCall>('/orders', { groups, text, ...(also.length ? { also } : {}) }, id)
     useQueue().chosen = order.id
-    for (const entry of entries.value) entry.seen ||= groups.includes(entry.number)
+    dismiss(groups)
   }
-  return { unseen: computed(() => entries.value.filter((e) => !e.seen)), of, note, load, giveOrder }
+  return { unseen: computed(() => owed.value.filter(lasts)), of, note, dismiss, load, giveOrder }
 })

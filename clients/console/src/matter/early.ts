@@ -7,7 +7,6 @@ import { useOutside } from '../messages/outside'
 import { groupBy } from '../queue/order'
 import { useQueue } from '../queue/store'
 import { waitsForReader } from '../record/inbox'
-import { useSession } from '../session/store'
 import { isElsewhere } from '../sites/person'
 import type { Alert, CallRecord, Message, QueueItem, QueueKind, QueuePart } from '../wire/types'
 
@@ -46,11 +45,10 @@ function isBehindAnItem(a: Alert): boolean {
 /** Items for the open alerts, unread texts and missed calls that the server's queue hasn't told of. */
 export function earlyItems(): QueueItem[] {
   const queue = useQueue()
-  const lacksQueue = queue.failed || !useSession().has('talk_anywhere')
   const parts = [
     ...useAlerts().open.filter((a) => !isBehindAnItem(a)).map(alertPart),
     ...useOutside().unread.filter(waitsForReader).map(textPart),
-    ...lacksQueue ? useCalls().missed.map(callPart) : [],
+    ...queue.isUnknown ? useCalls().missed.map(callPart) : [],
   ].filter((p) => !queue.itemOf(p.key))
   return groupBy(parts, earlyID).map((own) => ({ id: earlyID(own[0]), lead: own[0], parts: own, stage: 0, counts: {} }))
 }

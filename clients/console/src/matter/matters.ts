@@ -120,8 +120,5 @@ export function useMatterRows(): Source {
         : undefined,
     }
   }
-  return {
-    kinds: ['sos', 'plea', 'casualties', 'zone', 'support', 'call_off', 'text', 'missed_call', 'report', 'said'],
-    rows: () => open.list.map((x) => (isGathered(x) ? gatheredRow(x) : row(x))),
-  }
+  return { rows: () => open.list.map((x) => (isGathered(x) ? gatheredRow(x) : row(x))) }
 }

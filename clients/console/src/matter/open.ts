@@ -1,6 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed } from 'vue'
-import { isNew } from '../queue/matter'
+import { isInMatter, isNew } from '../queue/matter'
 import { useQueue } from '../queue/store'
 import { useRecord } from '../record/store'
 import type { Alert, QueueItem, QueuePart } from '../wire/types'
@@ -23,8 +23,6 @@ export interface OpenMatter extends QueueItem {
 export const isGathered = ({ state, lead }: QueueItem): boolean =>
   !state && lead.object !== 'alert' && (lead.kind === 'text' || lead.kind === 'missed_call')
 
-const OBJECTS: QueuePart['object'][] = ['alert', 'message', 'report', 'call', 'unit', 'burst']
-
 function withEvents(x: QueueItem): OpenMatter[] {
   const record = useRecord()
   const keys = new Set([...x.parts.filter((p) => p.object === 'alert').map((p) => p.key), x.alert ?? ''])
@@ -45,7 +43,7 @@ function withEvents(x: QueueItem): OpenMatter[] {
 /** The open matters in the server's order. The queue, the hand-over and the duty log all show this list. */
 export const useOpenMatters = defineStore('open matters', () => {
   const queue = useQueue()
-  const list = computed(() => [...queue.items.filter((x) => OBJECTS.includes(x.lead.object)), ...earlyItems()]
+  const list = computed(() => [...queue.items.filter((x) => isInMatter(x.lead)), ...earlyItems()]
     .flatMap(withEvents))
 
   /** The matter that has a part. For a gathered item, that is the share of the part's sender. */

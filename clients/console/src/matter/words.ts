@@ -1,4 +1,4 @@
-import { takenWords, userWithSite } from '../alerts/history'
+import { takenWords } from '../alerts/history'
 import { titleOfAlert } from '../alerts/row'
 import { ofZone } from '../alerts/zone'
 import { i18n } from '../i18n'
@@ -6,6 +6,7 @@ import { foldCopies } from '../messages/copies'
 import { useOutside } from '../messages/outside'
 import { textOf } from '../messages/text'
 import { dotted, kindName, some } from '../queue/matter'
+import { useRecord } from '../record/store'
 import { figuresOf } from '../reports/figures'
 import type { Alert, MatterResult, QueuePart } from '../wire/types'
 import { messageOf } from './deeds'
@@ -66,7 +67,7 @@ export function gistOf(x: OpenMatter): string {
 }
 
 export const resultWords = ({ by, text }: MatterResult): string =>
-  some(t('matter.ended_by', { by: userWithSite(by) }), text).join('：')
+  some(t('matter.ended_by', { by: useRecord().personOf(by) }), text).join('：')
 
 /** Who answers for it, or what has come of it. */
 export function handlingOf(x: OpenMatter): string {

@@ -1,5 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, effectScope, reactive, ref, shallowReactive, watch } from 'vue'
+import { entryOf } from '../groups/orders'
 import { i18n } from '../i18n'
 import { dutyRoomOf, inBook, siteOf, undialled } from '../record/find'
 import { FLASH_MS, hereSince } from '../record/inbox'
@@ -150,8 +151,14 @@ export const useMessages = defineStore('messages', () => {
   /** A temporary group vanishes soon after its end, but its messages must still be read. */
   const isEndedGroup = (n: Num) => isTemporaryGroup(n) && isUnknown(n)
   const threadName = (n: Num) => (isEndedGroup(n) ? i18n.global.t('messages.ended_group') : record.nameOf(n))
+  /** A dispatcher sees every group, but a colleague's call-off is only for those who were ordered. */
+  function callsOthersOff(m: Message): boolean {
+    const order = m.calls_off && session.has('talk_anywhere') && record.rollcalls.get(m.calls_off)
+    return !!order && record.people.get(m.by ?? '') === m.from && !entryOf(order, session.unit)
+  }
   /** Addressed to us, our position, or a group. Other positions' messages are theirs to read. */
-  const concernsUs = (m: Message) => m.to.some((t) => ownNumbers.value.includes(t) || record.groups.has(t) || isEndedGroup(t))
+  const concernsUs = (m: Message) => m.to.some((t) =>
+    ownNumbers.value.includes(t) || ((record.groups.has(t) || isEndedGroup(t)) && !callsOthersOff(m)))
   /** What one dispatcher has taken is settled for all of them. */
   const lacks = (m: Message, s: ReceiptState) =>
     !isMine(m) && !(isTakenAtDesk(m) && session.has('talk_anywhere')) && !reached(receiptOf(m, recipientOf(m)), s)

@@ -1,20 +1,16 @@
 import { defineStore } from 'pinia'
-import { computed, onScopeDispose, ref, shallowReactive, watch } from 'vue'
+import { computed, ref, shallowReactive, watch } from 'vue'
+import { useQueue } from '../queue/store'
 import { keepLoading } from '../record/jobs'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { unlessHeld } from '../signoff/held'
-import { now } from '../ui/time'
 import { all, get, post, send } from '../wire/http'
 import type { Event, Exercise, ID, List, Plan, PlanContent, PlanRun, RunInfo, RunStep } from '../wire/types'
-import { needsSomebody } from './board'
-import { useStepDeliveries } from './deliveries'
 import { END } from './levels'
 
 /** How many past runs and exercises are listed. */
 const PAST = 30
-/** Deliveries of running plans are polled on every page, so that unreachable people are noticed off the board too. */
-const DELIVERY_POLL_MS = 15000
 
 /** level: the one that a warning has proposed for a plan. */
 export interface Chosen { kind: 'run' | 'plan' | 'exercise'; id: ID; level?: number }
@@ -23,7 +19,6 @@ export interface Chosen { kind: 'run' | 'plan' | 'exercise'; id: ID; level?: num
 export const usePlans = defineStore('plans', () => {
   const record = useRecord()
   const session = useSession()
-  const deliveries = useStepDeliveries()
   const plans = shallowReactive(new Map<ID, Plan>())
   const runs = shallowReactive(new Map<ID, PlanRun>())
   const steps = shallowReactive(new Map<string, RunStep>())
@@ -42,9 +37,8 @@ export const usePlans = defineStore('plans', () => {
     return of
   })
   const stepsOf = (run: ID): RunStep[] => byRun.value.get(run) ?? []
-  /** How many of a run's steps need a dispatcher. */
-  const troubleIn = (r: PlanRun): number =>
-    stepsOf(r.id).filter((s) => needsSomebody(s, r, stepsOf(r.id), now.value, deliveries.of)).length
+  /** How many of a run's steps need a dispatcher. Its item in the queue has the run's ID. */
+  const troubleIn = (r: PlanRun): number => useQueue().items.find((x) => x.id === r.id)?.parts.length ?? 0
   /** The tasks that wait for this person or position. */
   const tasks = computed(() => {
     const own = [session.me?.unit.number, session.position?.number]
@@ -75,11 +69,6 @@ export const usePlans = defineStore('plans', () => {
     for (const table of Object.values(tables)) table.clear()
     startLoading()
   }, { immediate: true })
-
-  const deliveryTimer = setInterval(() => {
-    for (const r of running.value) deliveries.load(r.id, stepsOf(r.id)).catch(() => undefined)
-  }, DELIVERY_POLL_MS)
-  onScopeDispose(() => clearInterval(deliveryTimer))
 
   async function start(plan: ID, level: number): Promise<void> {
     const request = { plan, level, exercise: session.site?.exercise ?? '' }

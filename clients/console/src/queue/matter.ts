@@ -50,7 +50,7 @@ export interface Matter {
   pinned?: 'rings' | 'runs' | 'fault'
   /** Its next action confirms its text, so that is never cut. */
   readFirst?: boolean
-  /** In a merged row it lets an equally urgent one lead. */
+  /** In a merged row it adds only its buttons. */
   follows?: boolean
   /** Screen readers are told this once. */
   news?: string
@@ -72,12 +72,21 @@ export interface Matter {
   attrs?: Record<string, string | undefined>
 }
 
-/** A feature's share of the queue. `matters.ts` lists the functions that make them. */
-export interface Source {
-  /** It answers for the server's items that these kinds lead. */
-  kinds?: QueueKind[]
-  rows: () => Matter[]
+/** Rows that no item of the server's queue stands for, such as this desk's own trouble. `matters.ts` lists them. */
+export interface Source { rows: () => Matter[] }
+
+/** Draws the rows of one kind of object. The server's queue alone decides which of them exist, and in which order. */
+export interface Drawer {
+  object: QueuePart['object']
+  /** Words and buttons for one object. `parts` are the item's parts about it, the most urgent first. */
+  draw: (parts: QueuePart[], item: QueueItem) => Partial<Omit<Matter, 'id' | 'rank'>>
+  /** What the feature knows by itself. It is shown only while the queue can't tell. */
+  standIns?: (isQueueUnknown: boolean) => QueuePart[]
 }
+
+const IN_MATTERS: QueuePart['object'][] = ['alert', 'message', 'report', 'call', 'unit', 'burst']
+/** Whether a part belongs to a matter that the server stores. `matter/matters.ts` draws those as a whole. */
+export const isInMatter = (p: QueuePart): boolean => IN_MATTERS.includes(p.object)
 
 /** Higher is more urgent. An exercise's row follows the real ones of its rank. */
 export const urgency = (m: Matter): number => -2 * ranks.indexOf(m.rank) - Number(!!m.exercise)
@@ -106,7 +115,7 @@ export function kindName({ kind }: Pick<QueuePart, 'kind'>): string {
 
 const nameOf = (p: QueuePart) => p.who || p.number || (p.outside && i18n.global.t('queue.stranger'))
 
-/** An item's row, as far as the item tells it. A source spreads it, and adds what it knows. */
+/** An item's row, as far as the item tells it. A drawer adds what it knows. */
 export const rowOf = ({ id, lead }: Pick<QueueItem, 'id' | 'lead'>): Matter => ({
   id, ...standing(lead.kind, !!lead.taken_by), title: dotted(kindName(lead), nameOf(lead)), line: lead.words,
   since: lead.since || undefined, due: lead.due, exercise: lead.exercise,

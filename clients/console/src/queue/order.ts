@@ -1,17 +1,33 @@
 import { computed, type ComputedRef } from 'vue'
-import type { QueueItem } from '../wire/types'
-import { rowOf, urgency, type Matter, type Source } from './matter'
+import type { QueueItem, QueuePart } from '../wire/types'
+import { isInMatter, rowOf, urgency, type Drawer, type Matter, type Source } from './matter'
 import { merge } from './merge'
+import { useQueue } from './store'
 
-/** Joins the sources' rows in the server's order. An item that no source answers for gets a plain row. */
-export function gather(sources: Source[], items: () => QueueItem[]): ComputedRef<Matter[]> {
-  const known = new Set(sources.flatMap((s) => s.kinds ?? []))
-  const shares = sources.map((s) => computed(s.rows))
-  const strays = computed(() => items().filter((x) => !known.has(x.lead.kind)).map(rowOf))
+/** The rows of an item's objects. Only the lead's has a rank, so the others merge into that. */
+function rowsOf(item: QueueItem, drawers: Drawer[]): Matter[] {
+  const others = item.parts.filter((p) => !isInMatter(p))
+  return groupBy(others, (p) => `${p.object} ${p.key}`).map((parts) => {
+    const [{ object, key }] = parts
+    const row = { ...rowOf({ id: item.id, lead: parts[0] }), formerly: [key] }
+    const leads = object === item.lead.object && key === item.lead.key
+    const drawn = drawers.find((d) => d.object === object)?.draw(parts, item)
+    return { ...row, ...drawn, ...!leads && { rank: 'other', exercise: item.lead.exercise } }
+  })
+}
+
+const itemOf = (lead: QueuePart): QueueItem => ({ id: lead.key, lead, parts: [lead], stage: 0, counts: {} })
+
+/** Joins the server's items and the sources' rows, in the server's order. An item that nobody draws is a plain row. */
+export function gather(sources: Source[], drawers: Drawer[]): ComputedRef<Matter[]> {
+  const queue = useQueue()
+  const standIns = () => drawers.flatMap((d) => d.standIns?.(queue.isUnknown) ?? []).filter((p) => !queue.itemOf(p.key))
+  const drawn = () => [...queue.items, ...standIns().map(itemOf)].flatMap((x) => rowsOf(x, drawers))
+  const shares = [...sources.map((s) => s.rows), drawn].map((rows) => computed(rows))
   return computed(() => {
-    const places = new Map(items().map((x, i) => [x.id, i]))
+    const places = new Map(queue.items.map((x, i) => [x.id, i]))
     const placeOf = (m: Matter) => places.get(m.id) ?? places.size
-    const rows = groupBy([...shares, strays].flatMap((share) => share.value), (m) => m.id).map(merge)
+    const rows = groupBy(shares.flatMap((share) => share.value), (m) => m.id).map(merge)
     return rows.sort((a, b) => urgency(b) - urgency(a) || placeOf(a) - placeOf(b))
   })
 }

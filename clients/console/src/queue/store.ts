@@ -11,8 +11,11 @@ const POLL_MS = 10_000
 const GATHER_MS = 500
 const EVENTS = [
   'matter', 'alert', 'message', 'report', 'report_chain', 'call', 'roll_call', 'notice', 'arrival', 'signoff',
-  'person_status',
+  'person_status', 'plan_run', 'plan_step',
 ]
+/** These change only figures, and come by the thousand during a warning. They wait this much longer. */
+const PROGRESS_EVENTS = ['notice_progress', 'receipt', 'carriage']
+const PROGRESS_MS = 1000
 
 async function withAllParts(x: QueueItem): Promise<QueueItem> {
   if (x.parts.length === Object.values(x.counts).reduce((a, b) => a + b, 0)) return x
@@ -36,6 +39,8 @@ export const useQueue = defineStore('queue', () => {
   const showings = shallowRef(0)
   const show = (id: string): void => { chosen.value = id; showings.value++ }
   const items = computed(() => answer.value?.items ?? [])
+  /** The queue can't tell what is owed: its last reading has failed, or this user may not read it. */
+  const isUnknown = computed(() => failed.value || !session.has('talk_anywhere'))
   const parts = computed(() => items.value.flatMap((x) => x.parts))
   /** An item leaves its carrier out of its parts, so that has the item's place. */
   const places = computed(() => new Map(items.value
@@ -76,8 +81,14 @@ export const useQueue = defineStore('queue', () => {
     void load()
     return () => { following = false; clearInterval(poll) }
   }
-  record.watch((ev) => { if (EVENTS.includes(ev.type)) loadSoon() })
+  let later: ReturnType<typeof setTimeout> | undefined
+  record.watch(({ type }) => {
+    if (EVENTS.includes(type)) loadSoon()
+    if (following && PROGRESS_EVENTS.includes(type)) later ??= setTimeout(() => { later = undefined; loadSoon() }, PROGRESS_MS)
+  })
   session.whenOther(() => { answer.value = chosen.value = undefined })
 
-  return { items, parts, failed, chosen, showings, show, placeOf, itemOf, partOf, idsOf, hasJudged, load, follow }
+  return {
+    items, parts, failed, isUnknown, chosen, showings, show, placeOf, itemOf, partOf, idsOf, hasJudged, load, follow,
+  }
 })

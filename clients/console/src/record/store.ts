@@ -11,7 +11,7 @@ import { useSession } from '../session/store'
 import { useLink } from '../session/link'
 import { overtakingAlerts } from './behind'
 import { DirectoryChanges } from './directory'
-import { inBook, isDutyRoom, siteOf } from './find'
+import { fullNumber, inBook, isDutyRoom, siteOf } from './find'
 import { STANDS_MS, askInbox, isTakenAtDesk, waitingMessages, waitsForReader } from './inbox'
 import { labelOf } from './label'
 import { LOAD_AGAIN_MS, failures as runJobs, mayPass as isTransient, type Failure, type Job } from './jobs'
@@ -351,8 +351,20 @@ export const useRecord = defineStore('record', () => {
     const [g, u, p] = [groups, units, positions].map((kind) => (kind.size, toRaw(kind) as Map<Num, { name: string }>))
     return (n) => g.get(n)?.name ?? labelOf(u.get(n)) ?? p.get(n)?.name ?? String(n)
   }
-  /** A user's full name. A field terminal has no user, and acts as "@" and its number. */
+  /** Names another site's user. Only a phone's log-in, such as phone.305, tells whose it is. */
+  function userAt(site: number, user: string): string {
+    const local = /^phone\.(\d+)$/.exec(user)?.[1]
+    return (local && units.get(fullNumber(local, site) ?? 0)?.name) || user
+  }
+  function farPersonOf(user: string, site: number): string {
+    const own = useSession().site
+    const name = site === own?.number ? own.name : siteNames.get(site) ?? `#${site}`
+    return user === 'system' ? name : i18n.global.t('alerts.person_of', { person: userAt(site, user), site: name })
+  }
+  /** A user's full name, with their site if that is another one. A field terminal acts as "@" and its number. */
   function personOf(user = ''): string {
+    const far = /^(.+)@(\d+)$/.exec(user)
+    if (far && !units.has(Number(far[2]))) return farPersonOf(far[1], Number(far[2])) // a unit's number names no site
     if (user === 'system') return i18n.global.t('warnings.system')
     return labelOf(units.get(user.startsWith('@') ? Number(user.slice(1)) : people.get(user) ?? 0)) ?? user
   }
@@ -369,7 +381,7 @@ export const useRecord = defineStore('record', () => {
     statuses, siteNames,
     groups, units, users, extensions, positions, members, patches, alerts, messages, receipts, bursts, calls, rollcalls, conferences, attendees, minutes,
     contents, carriages, overlays, requests, shared, loaded, failed, behind, groupList, watched, currentNumber, isGone,
-    everybody, unitList, positionList, connect, after, watch, clear, load, personOf, people, fixes, layers, lost, loadBursts,
+    everybody, unitList, positionList, connect, after, watch, clear, load, personOf, userAt, people, fixes, layers, lost, loadBursts,
     loadMembers, needMembers, needNames, unnamed,
     loadMessages, loadOwnMessages, loadReceipts, nameOf, naming, patchOf,
   }

@@ -1,5 +1,5 @@
 import { i18n } from '../i18n'
-import { fullNumber, inBook, siteOf } from '../record/find'
+import { inBook, siteOf } from '../record/find'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import type { Num } from '../wire/types'
@@ -21,16 +21,10 @@ export function nameWithSite(unit: Num, name = ''): string {
     : person
 }
 
-/** Names another site's user. Only a phone's log-in, such as phone.305, tells whose it is. */
-export function userAt(site: number, user: string): string {
-  const local = /^phone\.(\d+)$/.exec(user)?.[1]
-  return (local && useRecord().units.get(fullNumber(local, site) ?? 0)?.name) || user
-}
-
 /** Names a user of the site that has this number. The same log-in means another person at each site. */
 export const userBeside = (number: Num, user = ''): string =>
   (isElsewhere(number) && user !== 'system' && !user.startsWith('@')
-    ? userAt(siteOf(number), user)
+    ? useRecord().userAt(siteOf(number), user)
     : useRecord().personOf(user))
 
 /** A number's name. If another site hasn't told it, that site's name goes before the number. */

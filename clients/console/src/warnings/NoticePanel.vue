@@ -4,6 +4,7 @@ import AnswersTab from '../answers/AnswersTab.vue'
 import PlanProposals from '../plans/PlanProposals.vue'
 import SignedBy from '../signoff/SignedBy.vue'
 import LedgerButton from '../ledger/LedgerButton.vue'
+import { useRecord } from '../record/store'
 import { attempt } from '../ui/fault'
 import { go } from '../ui/view'
 import type { Notice, Recipient } from '../wire/types'
@@ -20,7 +21,7 @@ import { partnersOffline } from './readers'
 import type { Filter } from './recipients'
 import SpreadTab from './SpreadTab.vue'
 import { useWarnings } from './store'
-import { minute, whenIssued, word, writerOf } from './words'
+import { minute, whenIssued, word } from './words'
 
 /**
  * One notice: what it says, how far it has got, and what can be done with it. Its `cause` says why it ended.
@@ -44,7 +45,7 @@ function showPeople(f: Filter): void { filter.value = f; tab.value = 'people' }
         <h2><NoticeBadge :of="notice" /> {{ notice.title }}</h2>
         <span class="dim">
           {{ whenIssued(notice) }} ·
-          {{ notice.source ? $t('warnings.from', { source: word('source', notice.source) }) : writerOf(notice.by) }}
+          {{ notice.source ? $t('warnings.from', { source: word('source', notice.source) }) : useRecord().personOf(notice.by) }}
           <template v-if="endOf(notice)"> · {{ $t('warnings.until', { at: minute(endOf(notice)) }) }}</template>
         </span>
         <SignedBy :signature="notice.signoff" />

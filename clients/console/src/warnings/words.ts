@@ -1,8 +1,6 @@
 import { peerWordsOf } from '../gateways/why'
 import { i18n } from '../i18n'
 import { useRecord } from '../record/store'
-import { userAt } from '../sites/person'
-import { useSites } from '../sites/store'
 import { stamp } from '../ui/time'
 import type { Attempt, Notice, Proof } from '../wire/types'
 
@@ -39,14 +37,6 @@ export function resultOf(a: Attempt): string {
   const note = a.outcome === 'confirmed' && a.detail // a figure that was keyed, but not ended
   const result = [outcomeOf(a), failure, note].filter(Boolean).join('：')
   return a.old_numbers ? t('warnings.old_numbers', { result }) : result
-}
-
-/** The name of a notice's writer, who may be the system or a user of another site, as in admin@1. */
-export function writerOf(by: string): string {
-  const [user, site] = by.split('@')
-  // The number after the @ may also be a unit's, and then names no site.
-  if (!site || useRecord().units.has(Number(site))) return useRecord().personOf(by)
-  return useSites().nameOf(Number(site)) + (user && user !== 'system' ? ` ${userAt(Number(site), user)}` : '')
 }
 
 /** A time without its seconds. */

@@ -18,13 +18,13 @@ import { useRadio } from '../../src/phone/radio'
 import TeamView from '../../src/phone/TeamView.vue'
 import TalkView from '../../src/phone/TalkView.vue'
 import { useRecord } from '../../src/record/store'
-import { useReportMatters } from '../../src/reports/matters'
+import { useDeadlineRow } from '../../src/reports/report_rows'
 import { useReports } from '../../src/reports/store'
 import { useSession } from '../../src/session/store'
 import SituationList from '../../src/situation/SituationList.vue'
 import { detail, lineOf } from '../../src/situation/words'
 import type { Alert, Burst, Group, Me, Message, ReportChain, RollCall, SiteInfo } from '../../src/wire/types'
-import { at, show, showQueue } from './page'
+import { at, serveQueue, show, showQueue } from './page'
 
 const ME = 10103
 const group = { number: 10001, name: '抢险二组', kind: 'talk', precedence: 'routine' } as Group
@@ -149,10 +149,12 @@ it('marks an exercise’s alert on the map', () => {
   expect(useMap().points.map((p) => p.name)).toEqual(['10002', '【演练】10002'])
 })
 
-it('marks the deadline of an exercise’s report', () => {
+it('marks the deadline of an exercise’s report', async () => {
   const chain = { incident: 'i', title: '滑坡', due: 1, waiting: 0, exercise: '防台' } as ReportChain
   useReports().chains.set('i', chain)
-  const hide = showQueue(useReportMatters)
+  useSession().me = { user: { name: 'li' }, rights: ['talk_anywhere'] } as unknown as Me
+  await serveQueue([{ kind: 'deadline', object: 'incident', key: 'i', words: '滑坡', due: 1, exercise: '防台' }])
+  const hide = showQueue(useDeadlineRow)
   expect(at('task-i').textContent).toMatch(/演练.*滑坡.*超时/s)
   hide()
 })

@@ -1,6 +1,6 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { useOrderMatters } from '../../src/groups/matters'
+import { useOrderRow } from '../../src/groups/order_row'
 import { useMatterRows } from '../../src/matter/matters'
 import { useOutside } from '../../src/messages/outside'
 import { useOwnMessageMatters } from '../../src/messages/own_matters'
@@ -14,7 +14,7 @@ import { setServerTime } from '../../src/ui/time'
 import { useVoice } from '../../src/voice/store'
 import type { Incoming } from '../../src/wire/socket'
 import type { Group, Me, Message } from '../../src/wire/types'
-import { at, everyAt, show, showQueue } from './page'
+import { at, everyAt, serveQueue, show, showQueue } from './page'
 
 const handlers: Record<string, (m: Incoming) => void> = {}
 let tones = 0
@@ -240,11 +240,26 @@ it('gives another site’s order one row, although its text comes first', async 
   const called = [{ unit: 10002, state: 'waiting' }]
   const order = { id: 'o', message: 'a', order: '溃堤', site: 2, group: 10100, by: 'wu@2', start: 1, called }
   handlers.event({ t: 'event', seq: 2, at: 1, type: 'roll_call', key: 'o', data: order })
-  const hide = showQueue(useOwnMessageMatters, useOrderMatters)
+  await serveQueue([{ kind: 'order', object: 'order', key: 'o', count: 1, total: 1 }])
+  const hide = showQueue(useOwnMessageMatters, useOrderRow)
   expect(everyAt('matter').map((row) => row.textContent)).toEqual([expect.stringMatching(/^撤离令 · .*溃堤/s)])
   await vi.advanceTimersByTimeAsync(1)
   at('outside-read').click()
   await vi.advanceTimersByTimeAsync(1)
   expect(everyAt('matter').map((row) => row.textContent)).toEqual([expect.stringMatching(/^撤离令 · 二组/)])
   hide()
+})
+
+it.each<[string, Partial<Message>, number, number]>([
+  ['a colleague, and ordered others', {}, 10555, 0],
+  ['a colleague, and ordered this user too', {}, 0, 1],
+  ['another site', { from: 20001, by: 'wang@2' }, 10555, 1],
+])('gives a dispatcher a row and a sound for a call-off only if it is for them: by %s', async (_, more, ordered, n) => {
+  useSession().me!.rights = ['talk_anywhere']
+  setServerTime(2)
+  useRecord().people.set('wang', 10333)
+  const called = [{ unit: ordered || useSession().unit, state: 'waiting' as const }]
+  useRecord().rollcalls.set('o', { id: 'o', order: '撤离', group: 10100, lines: 1, by: 'wang', node: 'a', start: 1, called })
+  await receive({ ...message('flash'), to: [10100], from: 10333, by: 'wang', calls_off: 'o', ...more })
+  expect([useOwnMessageMatters().rows().length, useMessages().flashes.length]).toEqual([n, n])
 })

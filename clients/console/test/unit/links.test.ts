@@ -6,7 +6,7 @@ import { parts, showHealth } from '../../src/health/address'
 import ProblemList from '../../src/health/ProblemList.vue'
 import { linkOf, linksOf } from '../../src/links/link'
 import LinksPanel from '../../src/links/LinksPanel.vue'
-import { useLinkMatters } from '../../src/links/matters'
+import { useDarkSiteRow } from '../../src/links/dark_row'
 import { usePeople } from '../../src/people/store'
 import { useQueue } from '../../src/queue/store'
 import { useLink } from '../../src/session/link'
@@ -16,7 +16,7 @@ import { useStatusMatters } from '../../src/status/matters'
 import { useStatus } from '../../src/status/store'
 import { now } from '../../src/ui/time'
 import type { SiteLink, SiteState } from '../../src/wire/types'
-import { at, show } from './page'
+import { at, rowsOf, show } from './page'
 
 const fibre = { bearer: 'internet', ready: true, frames: true, rate: 1e7, drain_ms: 0 } as SiteLink
 const broken = { ...fibre, ready: false, down: 1 }
@@ -40,10 +40,11 @@ function logIn(...more: string[]): void {
 }
 beforeEach(() => {
   setActivePinia(createPinia())
+  const lead = { kind: 'dark_site', object: 'site', key: '4', who: '乡4' }
   replies = {
     '/sites': [site(1), site(2), thin, dark], '/site-contacts': [{ site: 4, contacts }],
     '/ways': [{ site: 3, wait_ms: 125e3 }], '/problems': [cut('3'), cut('4')],
-    '/queue': [{ id: 'd', lead: { kind: 'dark_site', key: '4', who: '乡4' }, counts: {}, parts: [] }],
+    '/queue': [{ id: 'd', lead, counts: { dark_site: 1 }, parts: [lead] }],
   }
   vi.stubGlobal('fetch', (url: string) => {
     const items = replies[url.replace(/^.*\/v1|\?.*/g, '')]
@@ -81,11 +82,11 @@ it('says without a click how each site can be reached, and calls none healthy by
 
 it("dials a dark site's duty room, and knows the number of its caller", async () => {
   logIn()
-  const { rows } = useLinkMatters()
+  const rows = rowsOf(useDarkSiteRow)
   await useQueue().load()
-  await vi.waitFor(() => expect(rows()).toMatchObject([{ id: 'd', line: '值班室 0000-0004', next: { label: '拨打' } }]))
+  await vi.waitFor(() => expect(rows.value).toMatchObject([{ id: 'd', line: '值班室 0000-0004', next: { label: '拨打' } }]))
   const place = vi.spyOn(useCalls(), 'place').mockResolvedValue({} as never)
-  await rows()[0].next!.run()
+  await rows.value[0].next!.run()
   expect(place).toHaveBeenCalledWith({ digits: '00000004', real: true })
   expect(usePeople().mobilesOf(40213)).toEqual(['0002'])
 })

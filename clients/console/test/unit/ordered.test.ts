@@ -3,7 +3,7 @@ import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { nextTick } from 'vue'
 import { useOrderedMatters } from '../../src/groups/desk_matters'
-import { useOrderMatters } from '../../src/groups/matters'
+import { useOrderRow } from '../../src/groups/order_row'
 import { orderSitesInstead } from '../../src/groups/order_sites'
 import { useMessages } from '../../src/messages/store'
 import { WireError } from '../../src/wire/http'
@@ -168,6 +168,6 @@ it("doesn't show the dispatchers' list to the recipients", async () => {
   lists = { '/roll-calls': [order('a')] }
   await loadPage()
   hide()
-  hide = showQueue(useOrderMatters)
+  hide = showQueue(useOrderRow)
   expect(at('order-a')).toBeNull()
 })

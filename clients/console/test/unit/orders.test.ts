@@ -3,19 +3,20 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { nextTick, reactive } from 'vue'
 import { useCalls } from '../../src/calls/store'
 import { useDeliveries } from '../../src/delivery/store'
-import { useOrderMatters } from '../../src/groups/matters'
+import { useOrderRow } from '../../src/groups/order_row'
 import MissingNames from '../../src/groups/MissingNames.vue'
 import OrderCalls from '../../src/groups/OrderCalls.vue'
 import OrderEntries from '../../src/groups/OrderEntries.vue'
 import OrderHistory from '../../src/groups/OrderHistory.vue'
 import { useOrdered } from '../../src/groups/ordered'
 import { confirmed, how, openOrders } from '../../src/groups/orders'
+import { useQueue } from '../../src/queue/store'
 import { useRecord } from '../../src/record/store'
 import { useSession } from '../../src/session/store'
 import { question } from '../../src/ui/ask'
 import { UNDO_MS } from '../../src/ui/undo'
-import type { Me, RollCall, RollEntry, SiteInfo, Summary } from '../../src/wire/types'
-import { at, everyAt, show, showQueue } from './page'
+import type { Me, QueueKind, RollCall, RollEntry, SiteInfo, Summary } from '../../src/wire/types'
+import { at, everyAt, serveQueue, show, showQueue } from './page'
 
 const order = (id: string, start: number, called: RollEntry[], end = 0): RollCall =>
   ({ id, group: 10001, lines: 1, by: 'zhang', node: 'a', start, end, called, order: '撤离' })
@@ -32,9 +33,13 @@ beforeEach(() => {
 })
 afterEach(() => { vi.useRealTimers(); vi.unstubAllGlobals() })
 
-function showOrder(r: RollCall): () => void {
+const serveOrder = (kind: QueueKind, count: number, total: number) =>
+  serveQueue([{ kind, object: 'order', key: 'a', count, total }])
+
+async function showOrder(r: RollCall, open: number, total: number): Promise<() => void> {
   useRecord().rollcalls.set(r.id, r)
-  return showQueue(useOrderMatters)
+  await serveOrder('order', open, total)
+  return showQueue(useOrderRow)
 }
 
 describe('orders to evacuate', () => {
@@ -49,7 +54,7 @@ describe('orders to evacuate', () => {
     expect(how(confirmed(late)[0])).toEqual({ by: 'word', user: 'li' })
   })
   it('asks before ending for everybody, with the number of missing people', async () => {
-    const hide = showOrder(order('a', 1, [{ unit: 1, state: 'silent' }, { unit: 2, state: 'waiting' }, { unit: 3, state: 'answered' }]))
+    const hide = await showOrder(order('a', 1, [{ unit: 1, state: 'silent' }, { unit: 2, state: 'waiting' }, { unit: 3, state: 'answered' }]), 2, 3)
     at('order-end').click()
     expect(requests).toEqual([])
     expect(question.value!.text).toContain('3 人中 2 人未确认')
@@ -59,7 +64,7 @@ describe('orders to evacuate', () => {
   })
   it('has buttons only for the chosen name, and lets a confirmation be undone', async () => {
     vi.useFakeTimers()
-    const hide = showOrder(order('a', 1, [{ unit: 1, state: 'silent' }, { unit: 2, state: 'silent' }]))
+    const hide = await showOrder(order('a', 1, [{ unit: 1, state: 'silent' }, { unit: 2, state: 'silent' }]), 2, 2)
     expect(at('order-reached')).toBeNull()
     for (const undone of [true, false]) {
       everyAt('order-missing')[1].click()
@@ -77,14 +82,24 @@ describe('orders to evacuate', () => {
     const r = { ...order('a', Date.now(), [{ unit: 1, state: 'waiting' }]), until_called_off: true }
     const unreached: Summary['unreached'] = [{ site: 2, name: '山顶乡', reason: 'link_down', advice: 'call_site' }]
     useDeliveries().summaries.set('a', { id: 'a', state: 'unreachable', done: false, people: {}, sites: { unreachable: 1 }, unreached })
-    const hide = showOrder(r)
+    const hide = await showOrder(r, 1, 1)
     expect(at('order-a').querySelector('.line')!.textContent).toMatch(/^现在送不到山顶乡.*1 人中 1 人未确认/)
     useRecord().rollcalls.set('a', { ...r, end: 1 })
-    await nextTick()
+    await serveOrder('standing', 1, 1)
     expect(at('order-a').querySelector('.next')!.textContent).toBe('解除')
     useRecord().rollcalls.set('a', { ...r, end: 1, called_off: 2 })
-    await nextTick()
+    await serveQueue()
     expect(at('order-a')).toBeNull()
+    hide()
+  })
+  it("has a row only for the server's item, or while the queue can't be read", async () => {
+    const hide = await showOrder(order('a', 1, [{ unit: 1, state: 'answered' }]), 4, 9)
+    expect(at('order-a').querySelector('.line')!.textContent).toContain('9 人中 4 人未确认')
+    await serveQueue()
+    expect(at('matter')).toBeNull()
+    useQueue().failed = true
+    await nextTick()
+    expect(at('order-call-off')).not.toBeNull()
     hide()
   })
   it('says when somebody who knows only the signal has hung up', async () => {
@@ -106,11 +121,11 @@ describe('orders to evacuate', () => {
       })
     const called = reactive<RollEntry[]>([{ unit: 1, state: 'answered' }, { unit: 2, state: 'waiting' }])
     setSummary({ sent: 1, confirmed: 2 }, false)
-    const hide = showOrder(order('a', 1, called))
+    const hide = await showOrder(order('a', 1, called), 1, 3)
     expect(at('order-a').textContent).toContain('3 人中 1 人未确认')
     called[1].state = 'answered'
     setSummary({ confirmed: 3 }, true)
-    await nextTick()
+    await serveOrder('standing', 0, 3)
     expect(at('reach').textContent).toContain('共 3')
     expect(at('order-a').textContent).toContain('全部 3 人已确认')
     expect(at('order-confirmed').textContent).toMatch(/已确认 3 人.*其中 1 人不在下令时的名单上/s)

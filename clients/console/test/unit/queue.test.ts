@@ -1,27 +1,30 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { nextTick } from 'vue'
-import { useHeldMatters } from '../../src/arrivals/matters'
+import { useHeldRow } from '../../src/arrivals/held_row'
 import { useArrivals } from '../../src/arrivals/store'
 import { useCallMatters } from '../../src/calls/call_matters'
 import { useCalls } from '../../src/calls/store'
+import { useLeftOut } from '../../src/groups/leftout'
 import { useMatterRows } from '../../src/matter/matters'
 import { useOutside } from '../../src/messages/outside'
 import { usePeople } from '../../src/people/store'
+import { useStepRow } from '../../src/plans/matters'
 import { TOUCHED_MS } from '../../src/queue/attention'
 import type { Matter } from '../../src/queue/matter'
 import { useRequestMatters } from '../../src/queue/matters'
 import QueueLine from '../../src/queue/QueueLine.vue'
 import { useQueue } from '../../src/queue/store'
 import { useRecord } from '../../src/record/store'
-import { useReportMatters } from '../../src/reports/matters'
+import { useDeadlineRow, useUnarrivedRow } from '../../src/reports/report_rows'
 import { dueOf } from '../../src/reports/next'
 import { useReports } from '../../src/reports/store'
 import { useLink } from '../../src/session/link'
 import { useSession } from '../../src/session/store'
 import { useSites } from '../../src/sites/store'
+import { useDrafts } from '../../src/ui/drafts'
 import type {
-  Alert, Me, Message, QueueKind, QueuePart, ReportChain, SiteInfo, WarningArrival,
+  Alert, Group, Me, Message, QueueKind, QueuePart, ReportChain, SiteInfo, TemporaryReply, WarningArrival,
 } from '../../src/wire/types'
 import { at, show, showQueue } from './page'
 
@@ -59,7 +62,7 @@ const write = (id: string, from: number, more: object) =>
 const sos = (key: string) => ({ kind: 'sos', object: 'alert', key }) as const
 const rows = () => [...document.querySelectorAll<HTMLElement>('[data-testid=matter]')]
 const summary = () => rows().map((r) => `${r.dataset.matter} ${r.dataset.tone}${r.getAttribute('aria-current') === 'true' ? ' open' : ''}`)
-const showAll = () => { hide = showQueue(useMatterRows, useReportMatters) }
+const showAll = () => { hide = showQueue(useMatterRows, useDeadlineRow) }
 
 it('reads all pages and parts, and keeps them when the server is gone', async () => {
   const answers: Record<string, object> = {
@@ -79,6 +82,29 @@ it('gives an item of an unknown kind a row', async () => {
   showAll()
   await readQueue([{ kind: 'meteor' as QueueKind, who: '山顶乡', words: '请查看' }])
   expect(at('matter').textContent).toMatch(/待办事项 · 山顶乡.*请查看/s)
+})
+
+it("shows a plan's stuck steps as one row, and a report that hasn't arrived in its incident's", async () => {
+  hide = showQueue(useStepRow, useDeadlineRow, useUnarrivedRow)
+  const step = { kind: 'unconfirmed', object: 'step', who: '台风夜' } as const
+  const report = { kind: 'deadline', incident: 'i', words: '滑坡' } as const
+  await readQueue([{ ...step, key: 's1', words: '巡堤' }, { ...step, key: 's2', words: '泄洪' }],
+    [{ ...report, object: 'sent_report', key: 'r', who: '松阳县' }, { ...report, object: 'incident', key: 'i' }])
+  expect(rows().map((r) => r.textContent))
+    .toEqual([expect.stringMatching(/^台风夜.*2 .*巡堤.*泄洪/s), expect.stringMatching(/^待上报 · 滑坡.*松阳县没有收到/s)])
+})
+
+it("keeps the people who were left out of a group through a reload, until they are dealt with", () => {
+  const reload = () => {
+    setActivePinia(createPinia())
+    useDrafts().open('li')
+    useRecord().groups.set(19001, { number: 19001, name: '河边' } as Group)
+    return useLeftOut()
+  }
+  reload().note({ number: 19001, name: '河边', left_out: [20101] } as TemporaryReply)
+  expect(reload().unseen.map((e) => e.units)).toEqual([[20101]])
+  reload().dismiss([19001])
+  expect(reload().unseen).toEqual([])
 })
 
 it('decides which texts wait, but a new plea is shown by its event', async () => {
@@ -174,7 +200,7 @@ it('keeps an SOS in view when a lesser emergency comes', async () => {
 
 it('says that it can’t be read, and shows the missed calls, reports and held warnings that it knows of', async () => {
   useLink().up = true
-  hide = showQueue(useRequestMatters, useMatterRows, useReportMatters, useHeldMatters)
+  hide = showQueue(useRequestMatters, useMatterRows, useDeadlineRow, useHeldRow)
   await nextTick()
   useRecord().calls.set('c', { id: 'c', from_name: '13900001111', outside: true, start: 1, end: 2, result: 'missed' })
   useReports().chains.set('i', { incident: 'i', title: '滑坡', waiting: 1, due: 1 } as ReportChain)

@@ -2,12 +2,13 @@ import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import SignoffView from '../../src/phone/SignoffView.vue'
 import { failure } from '../../src/plans/words'
+import { useRecord } from '../../src/record/store'
 import { useSession } from '../../src/session/store'
-import { useSignoffMatters } from '../../src/signoff/matters'
+import { useSignoffRow } from '../../src/signoff/signoff_row'
 import { useSignoffs } from '../../src/signoff/store'
 import { setServerTime } from '../../src/ui/time'
-import { resultOf, writerOf } from '../../src/warnings/words'
-import type { Attempt, Me, SignoffInfo } from '../../src/wire/types'
+import { resultOf } from '../../src/warnings/words'
+import type { Attempt, Me, SignoffInfo, Unit } from '../../src/wire/types'
 import { at, show, showQueue } from './page'
 
 const request: SignoffInfo = {
@@ -27,7 +28,7 @@ afterEach(() => { hide?.(); hide = undefined; vi.useRealTimers(); vi.unstubAllGl
 it('shows a waiting request as not sent, and lets its author go ahead only when it is due', async () => {
   useSession().me = { user: { name: 'duty' }, unit: { number: 10102 }, rights: ['warn'] } as unknown as Me
   useSignoffs().list = [request]
-  hide = showQueue(useSignoffMatters)
+  hide = showQueue(useSignoffRow)
   expect(at('signoff').textContent).toContain('尚未发出')
   at('signoff-open').click()
   await settle()
@@ -67,6 +68,13 @@ it('never says "signed off" above a request that came later', async () => {
 it('words failures and writers in Chinese', () => {
   const call = { outcome: 'failed', reason: 'no_trunk', detail: 'no trunk leads outside' } as Attempt
   expect(resultOf(call)).toBe('失败：没有外线')
-  expect(failure('camera_unknown', 'no camera') + writerOf('system')).not.toMatch(/[a-z]/)
-  expect(writerOf('admin@1')).not.toContain('@')
+  expect(failure('camera_unknown', 'no camera') + useRecord().personOf('system')).not.toMatch(/[a-z]/)
+})
+
+it("names another site's user with that site, and by their own name if the record has it", () => {
+  const record = useRecord()
+  record.siteNames.set(2, '古市镇')
+  record.units.set(20305, { number: 20305, name: '吴网格' } as Unit)
+  expect(['admin@2', 'phone.305@2', 'system@2', 'admin@3'].map(record.personOf))
+    .toEqual(['古市镇 admin', '古市镇 吴网格', '古市镇', '#3 admin'])
 })

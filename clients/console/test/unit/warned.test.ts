@@ -5,7 +5,7 @@ import { useLink } from '../../src/session/link'
 import { useSession } from '../../src/session/store'
 import BoardList from '../../src/warnings/BoardList.vue'
 import { blank } from '../../src/warnings/form'
-import { useNoticeMatters } from '../../src/warnings/matters'
+import { useNoticeRow } from '../../src/warnings/notice_row'
 import NoticeDelivery from '../../src/warnings/NoticeDelivery.vue'
 import { dropAllClears } from '../../src/warnings/own'
 import { useOwnNoticeMatters } from '../../src/warnings/own_matters'
@@ -16,8 +16,8 @@ import WarningForm from '../../src/warnings/WarningForm.vue'
 import WarningsPage from '../../src/warnings/WarningsPage.vue'
 import { question } from '../../src/ui/ask'
 import { setServerTime } from '../../src/ui/time'
-import type { Event, Me, NoticeInfo, OwnNotice, Recipient, SiteInfo, Unit, WarningDraft } from '../../src/wire/types'
-import { at, show, showQueue } from './page'
+import type { Event, Me, NoticeInfo, OwnNotice, QueuePart, Recipient, SiteInfo, Unit, WarningDraft } from '../../src/wire/types'
+import { at, rowsOf, serveQueue, show, showQueue } from './page'
 
 let posted: { path: string; body: WarningDraft & { state: string }; key: string }[]
 let reachable: boolean
@@ -110,7 +110,7 @@ it('issues only what was counted, and under the same ID after a lost answer', as
   expect([warnings.form, warnings.chosen]).toEqual([undefined, 'new'])
 })
 
-it('counts the people of a stalled site as unreachable in the chips, the list and the row', async () => {
+it('counts the people of a stalled site as unreachable in the chips and the list', async () => {
   const stalled = [{ site: 2, name: '古市镇', people: 3 }]
   const tally = { listed: 10, sent: 4, delivered: 4, confirmed: 2, unreachable: 3, to_call: 0 }
   const notice = { id: 'n', kind: 'alert', colour: 'red', at: 1, listed: 1, tally, stalled } as NoticeInfo
@@ -126,10 +126,6 @@ it('counts the people of a stalled site as unreachable in the chips, the list an
   await advance(1000)
   expect(at('delivery-people').textContent).toMatch(/古市镇.*3 人至今没有发出.*无法送达\s*6/s)
   expect(at('delivery-people').textContent).not.toContain('待发送')
-  expect(useNoticeMatters().rows().map((m) => m.line)).toEqual(['6 人无法送达'])
-  useWarnings().failed = 'older notices'
-  expect(useNoticeMatters().rows().map((m) => m.next?.label)).toEqual(['查看'])
-  useWarnings().failed = ''
   hide()
   hide = show(PeopleTab, { notice, modelValue: { state: '' } })
   await advance(1000)
@@ -234,8 +230,12 @@ it('says that an overdue person was deleted from the address book', async () => 
   expect(at('board-10202').textContent).toContain('已从通讯录删除')
 })
 
-it("sets only the unconfirmed against a warning's total, and names those to call apart", async () => {
-  const tally = { listed: 198, sent: 182, delivered: 181, confirmed: 138, to_call: 35, overdue: 0 }
-  await showDelivery({ id: 'n', kind: 'alert', at: 1, listed: 1, tally } as NoticeInfo, [])
-  expect(useNoticeMatters().rows().map((m) => m.line)).toEqual(['35 人待叫应 · 198 人中 60 人未确认'])
+it.each<[Partial<QueuePart>, string, string]>([
+  [{ to_call: 35, count: 60, total: 198 }, '35 人待叫应 · 198 人中 60 人未确认', '叫应'],
+  [{ unreachable: 6, count: 8, total: 10 }, '6 人无法送达', '查看'],
+  [{ who: '古市镇', outlets: 1 }, '古市镇没有收到 · 1 个渠道没有发出', '查看'],
+])("gives a warning's row the queue's figures, also without its own list: %j", async (figures, line, next) => {
+  useSession().me!.rights = ['talk_anywhere']
+  await serveQueue([{ kind: 'unconfirmed', object: 'notice', key: 'n', words: '暴雨', ...figures }])
+  expect(rowsOf(useNoticeRow).value.map((m) => [m.line, m.next?.label])).toEqual([[line, expect.stringContaining(next)]])
 })

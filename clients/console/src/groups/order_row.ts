@@ -1,27 +1,25 @@
-import { computed, h } from 'vue'
+import { h } from 'vue'
 import { useDeliveries } from '../delivery/store'
 import { reachWords } from '../delivery/summary'
 import FileButton from '../duty/FileButton.vue'
 import { i18n } from '../i18n'
 import { realMarks } from '../plans/marked'
-import { dotted, some, type Action, type Matter, type Source } from '../queue/matter'
+import { dotted, some, type Action, type Drawer } from '../queue/matter'
 import { useQueue } from '../queue/store'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { ask } from '../ui/ask'
-import { now } from '../ui/time'
+import { minute } from '../ui/time'
 import { useWarnings } from '../warnings/store'
-import { writerOf } from '../warnings/words'
 import { post } from '../wire/http'
-import type { RollCall } from '../wire/types'
+import type { QueuePart, RollCall } from '../wire/types'
 import { hasPeopleToCall, useCallLists } from './call_lists'
 import { cutOffFrom, sitesLacking } from './cutoff'
 import { nameOfOrder } from './order_name'
 import OrderList from './OrderList.vue'
-import { MAX_ENTRIES, asks, groupsOf, reached, standingOrders, totalsOf } from './orders'
+import { asks, groupsOf, reached, stands, totalsOf } from './orders'
 import { useOpenOrders } from './unrecorded'
 
-const MINUTE_MS = 60e3
 const { t } = i18n.global
 
 async function callOff(r: RollCall): Promise<void> {
@@ -30,32 +28,42 @@ async function callOff(r: RollCall): Promise<void> {
   if (await ask(question.join('\n'), t('order.call_off'), true)) await post(`/orders/${r.id}/call-off`, {})
 }
 
-/** A row for each order, from when it is given until it is called off. */
-export function useOrderMatters(): Source {
+/** An order as the server would list it. */
+function partOf(r: RollCall): QueuePart {
+  const { meant: total, confirmed } = totalsOf(r)
+  return {
+    kind: r.end ? 'standing' : 'order', object: 'order', key: r.id, since: r.start, stage: 0, exercise: r.exercise,
+    count: total - confirmed, total,
+  }
+}
+
+/** Draws an order, from when it is given until it is called off. */
+export function useOrderRow(): Drawer {
   const [record, session, queue, orders] = [useRecord(), useSession(), useQueue(), useOpenOrders()]
   const [deliveries, warnings] = [useDeliveries(), useWarnings()]
-  const minute = computed(() => Math.floor(now.value / MINUTE_MS) * MINUTE_MS)
-  const closed = () => standingOrders(record.watched, minute.value).filter((r) => r.end && !orders.isUnrecorded(r.id))
-  const shown = () => [...orders.open, ...closed()]
+  const byID = (id: string) => orders.all.find((r) => r.id === id)
+  /** An order that a full disk has refused is never in the queue. */
+  const standIns = (isQueueUnknown: boolean) => orders.all
+    .filter((r) => r.order && (r.end ? stands(r, minute.value) : !r.called_off))
+    .filter((r) => isQueueUnknown || orders.isUnrecorded(r.id)).map(partOf)
+  const shown = () => [...new Set([...queue.parts, ...standIns(queue.isUnknown)]
+    .flatMap((p) => (p.object === 'order' && byID(p.key)) || []))]
   const isAsking = (r: RollCall) => !r.end || asks(r, minute.value)
   const callLists = useCallLists(() => shown().filter((r) => isAsking(r) && !orders.isUnrecorded(r.id)).map((r) => r.id))
   deliveries.followAll(() => shown().map((r) => r.id))
 
-  /** "All have confirmed" comes only from the delivery's summary: the list has only the people known here. */
-  function progress(r: RollCall): { open: number; done: boolean; sites: string; words: string } {
-    const summary = deliveries.summaries.get(r.id)
-    const { meant: all, confirmed, moved = 0, reporters } = totalsOf(r, summary)
-    const open = all - confirmed
-    const orMore = r.called.length >= MAX_ENTRIES && !summary ? '+' : ''
+  /** "All have confirmed" needs the delivery's summary too: the list has only the people known here. */
+  function progress({ key, count: open = 0, total: all = 0 }: QueuePart) {
+    const summary = deliveries.summaries.get(key)
+    const { moved = 0, reporters } = summary?.totals ?? {}
     const done = !open && !!summary?.done
-    const words = open ? t('order.some', { n: open + orMore, all: all + orMore }) : done && t('order.all', { all })
+    const words = open ? t('order.some', { n: open, all }) : done && t('order.all', { all })
     return { open, done, sites: sitesLacking(summary), words: dotted(words, !!reporters && t('order.moved', { n: moved })) }
   }
 
   /** Closes the order's list, or ends the calls that have outlasted it. For another site's order, only ours end. */
-  async function closeList(r: RollCall): Promise<void> {
-    const { sites, words } = progress(r)
-    const question = some(dotted(sites, words), r.site && reachWords.value.order.endOwnList, t('order.end_sure'))
+  async function closeList(r: RollCall, state: string): Promise<void> {
+    const question = some(state, r.site && reachWords.value.order.endOwnList, t('order.end_sure'))
     const path = r.end ? `/notices/${callLists.runningFor(r)?.id}/stop` : `/roll-calls/${r.id}/stop`
     if (await ask(question.join('\n'), t('order.end'), true)) await post(path, {})
   }
@@ -67,28 +75,30 @@ export function useOrderMatters(): Source {
       && { label: t('order.call_all'), testid: 'order-call-all', run: () => callLists.start(r) }
   }
 
-  function row(r: RollCall): Matter {
-    const [{ open, done, sites, words }, unrecorded] = [progress(r), orders.isUnrecorded(r.id)]
+  const draw: Drawer['draw'] = (parts) => {
+    const part = parts.find((p) => p.kind !== 'overdue') ?? parts[0]
+    const r = byID(part.key)
+    if (!r) return { line: dotted(progress(part).words, part.words) } // its event is still to come
+    const [{ open, done, sites, words }, unrecorded] = [progress(part), orders.isUnrecorded(r.id)]
     const groups = reached(groupsOf(r), record.patchOf).map(record.nameOf).join('、')
     const faults = r.end ? '' : dotted(r.unheard && t('order.unheard'), r.unwritten && t('order.unwritten'),
       unrecorded && t('order.unrecorded'))
     const isCalling = !r.end || !!callLists.runningFor(r)
     const close = isCalling && session.has('admit_call')
-      && { label: t('order.end'), testid: 'order-end', run: () => closeList(r) }
+      && { label: t('order.end'), testid: 'order-end', run: () => closeList(r, dotted(sites, words)) }
     const lift = session.has('talk_anywhere') && !unrecorded
       && { label: t('order.call_off'), testid: 'order-call-off', run: () => callOff(r) }
     const next = (isCalling && calling(r, open)) || (r.end ? lift : done && close) || undefined
     return {
-      ...queue.idsOf(r.id), rank: !isCalling || !(open || sites || faults) ? 'standing' : 'order',
-      tone: open || sites || faults ? 'waiting' : 'plain', since: r.start, exercise: r.exercise, marks: realMarks(r),
+      tone: part.kind === 'order' || open || sites ? 'waiting' : 'plain', marks: realMarks(r),
       title: dotted(t('order.title'), groups), line: dotted(sites, faults, words, !!r.end && t('order.in_force'), r.order),
       news: dotted(sites, faults),
       next, actions: some<Action>(!isCalling && calling(r, open), close, lift).filter((a) => a !== next),
-      history: [{ at: r.start, text: t('order.given', { by: writerOf(r.by) }) }],
+      history: [{ at: r.start, text: t('order.given', { by: record.personOf(r.by) }) }],
       detail: () => h(OrderList, { order: r, unrecorded }),
       more: unrecorded ? undefined : () => h(FileButton, { thing: { kind: 'order', key: r.id }, title: `${r.order} ${groups}` }),
       attrs: { 'data-testid': `order-${r.id}`, 'data-order': r.end ? 'standing' : 'open' },
     }
   }
-  return { kinds: ['order', 'standing'], rows: () => shown().map(row) }
+  return { object: 'order', draw, standIns }
 }
