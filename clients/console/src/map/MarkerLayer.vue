@@ -28,6 +28,8 @@ const [NAME_SIZE, NAME_PADDING, MAX_IN_TOOLTIP] = [0.85, 0.4, 12]
 const MAX_NAMED = 45
 /** Up to this many urgent names are written even where they cover something. */
 const MAX_FORCED = 4
+/** With more untaken alerts in view, crowds are only shown. They touch the alerts, and would catch their clicks. */
+const MAX_UNTAKEN = 4
 
 const zoom = computed(() => props.frame.zoom)
 const merged = computed(() => merge(props.markers, zoom.value, props.em, props.selected))
@@ -41,8 +43,9 @@ function colourOf(of: Marker[]): string {
   if (of.some(isUntaken)) return 'red'
   return of.every((m) => m.colour === of[0].colour) ? of[0].colour : 'grey'
 }
+const isBusy = computed(() => visible.value.filter(({ of }) => of.some(isUntaken)).length > MAX_UNTAKEN)
 const marks = computed(() => visible.value.map(({ at, of }) => ({
-  at, all: of, first: of[0], colour: colourOf(of),
+  at, all: of, first: of[0], colour: colourOf(of), tag: isBusy.value && isCrowd(of) ? 'span' : 'button',
   tooltip: of.slice(0, MAX_IN_TOOLTIP).map((m) => m.name + statusOf(m)).join('、') + (of.length > MAX_IN_TOOLTIP ? '…' : ''),
 })).reverse())
 
@@ -90,27 +93,27 @@ const position = (at: { x: number; y: number }) => `left: ${Math.round(at.x)}px;
     <span v-for="({ text, look, box }, i) in names" :key="i" class="name" :class="look" :style="position(box)">
       {{ text }}
     </span>
-    <button
-      v-for="{ at, all, first, colour, tooltip } in marks" :key="first.id" data-moves tabindex="-1"
-      :class="[`of-${first.kind}`, { chosen: first.id === selected, untaken: all.some(isUntaken) }]" :style="position(at)"
-      :title="tooltip" :data-testid="`mark-${first.id}`" :data-count="all.length" @click="emit('open', all)"
-      @dblclick.stop
+    <component
+      :is="tag" v-for="{ tag, at, all, first, colour, tooltip } in marks" :key="first.id" data-moves tabindex="-1"
+      class="spot" :class="[`of-${first.kind}`, { chosen: first.id === selected, untaken: all.some(isUntaken) }]"
+      :style="position(at)" :title="tooltip" :data-testid="`mark-${first.id}`" :data-count="all.length"
+      @click="emit('open', all)" @dblclick.stop
     >
       <MarkerSign
         :icon="first.icon" :colour="colour" :square="first.kind !== 'person'" :hollow="first.hollow" :age="first.age"
         :count="all.length > 1 ? all.length : 0"
       />
-    </button>
+    </component>
   </div>
 </template>
 
 <style scoped>
 .markers > * { position: absolute; }
-.markers button {
+.markers .spot {
   display: flex; min-height: 0; padding: 0; border: 0; border-radius: 1em; background: none;
   transform: translate(-50%, -50%); pointer-events: auto;
 }
-.passive button { pointer-events: none; }
+.passive .spot, .markers span.spot { pointer-events: none; }
 .markers button:not(.of-person) { border-radius: .4em; }
 .markers .untaken { box-shadow: 0 0 0 .35em var(--mark-glow); }
 .chosen { outline: 3px solid var(--accent); }
