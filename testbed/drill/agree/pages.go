@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/testbed/check/speech"
 	"github.com/guantong-net/guantong/testbed/drill/harness"
 	"github.com/guantong-net/guantong/testbed/peer"
@@ -21,6 +22,7 @@ const pagePatience = 45 * time.Second
 type pages struct {
 	night *night
 	desks []*peer.Chromium
+	users []*user // who is logged in at each
 }
 
 // pageRow is a row of the desk's queue.
@@ -54,7 +56,7 @@ func (n *night) openPages(ctx context.Context, dir string) (*pages, error) {
 		if err != nil {
 			return all, err
 		}
-		all.desks = append(all.desks, desk)
+		all.desks, all.users = append(all.desks, desk), append(all.users, p.desks[0])
 		who := p.desks[0].account
 		if err := on(ctx, desk, harness.Open(p.url()), harness.TypeInto("login-user", who.User),
 			harness.TypeInto("login-password", who.Password), harness.Holds(isLoggedIn)); err != nil {
@@ -78,6 +80,9 @@ func (all *pages) close() {
 
 // compare looks at each desk as the events have left it, and again after a reload.
 func (all *pages) compare(ctx context.Context) error {
+	if err := all.readCallOffs(ctx); err != nil {
+		return err
+	}
 	for at, desk := range all.desks {
 		err := all.look(ctx, at, "the desk")
 		if err == nil {
@@ -88,6 +93,24 @@ func (all *pages) compare(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// readCallOffs has the township's dispatcher read the county's call-offs. Each rings at that desk until then, and its
+// row must go afterwards. The county's own desk must have no such row at all.
+func (all *pages) readCallOffs(ctx context.Context) error {
+	if len(all.users) == 0 {
+		return nil
+	}
+	n, reader := all.night, all.users[township]
+	var messages struct{ Items []state.Message }
+	err := n.get(ctx, reader, "/messages?limit=200", &messages)
+	for _, m := range messages.Items {
+		if !m.CallsOff.IsZero() {
+			receipt := map[string]any{"recipient": reader.unit, "state": state.Read}
+			err = errors.Join(err, n.post(ctx, reader, "/messages/"+m.ID.String()+"/receipts", receipt, nil))
+		}
+	}
+	return err
 }
 
 func (all *pages) look(ctx context.Context, at int, name string) error {
