@@ -22,7 +22,8 @@ func (d *desk) startPlan(step state.Step, outcome state.StepOutcome) fusion.ID {
 func TestAFailedStepIsAnItemUntilItIsRepeated(t *testing.T) {
 	c := newCounty(t)
 	d := c.above
-	run := d.startPlan(state.Step{Level: 4, Kind: state.MessageStep, Title: "泄洪", To: []string{"村民1"}, Text: "泄洪"},
+	run := d.startPlan(state.Step{Level: 4, Kind: state.MessageStep, Title: "泄洪",
+		To: []string{"村民1"}, Text: "泄洪"},
 		state.StepOutcome{Reason: "nobody"})
 	if p := c.wantOnly(d, queue.Unconfirmed); p.Who != "防台" || p.Words != "泄洪" || c.items(d)[0].ID != run {
 		t.Errorf("the step is %+v", p)
@@ -34,7 +35,8 @@ func TestAFailedStepIsAnItemUntilItIsRepeated(t *testing.T) {
 func TestATaskIsAnItemFromItsDeadlineUntilItIsAnswered(t *testing.T) {
 	c := newCounty(t)
 	d := c.above
-	run := d.startPlan(state.Step{Level: 4, Kind: state.TaskStep, Title: "巡堤", To: []string{"值班员"}, Text: "巡堤", Within: 60},
+	run := d.startPlan(state.Step{Level: 4, Kind: state.TaskStep, Title: "巡堤",
+		To: []string{"值班员"}, Text: "巡堤", Within: 60},
 		state.StepOutcome{Asked: []state.Asked{{Number: d.dispatcher(), Name: "值班员"}}})
 	c.run(61 * time.Second)
 	c.wantOnly(d, queue.Overdue)

@@ -17,7 +17,9 @@ export const useLeftOut = defineStore('left-out', () => {
   const [owed] = useDraft<Entry[]>('left out', () => [])
   const lasts = (e: Entry) => record.groups.get(e.number)?.name === e.name
   const entries = computed(() => [...known.values(), ...owed.value].filter(lasts))
-  const dismiss = (groups: Num[]): void => { owed.value = owed.value.filter((e) => lasts(e) && !groups.includes(e.number)) }
+  function dismiss(groups: Num[]): void {
+    owed.value = owed.value.filter((e) => lasts(e) && !groups.includes(e.number))
+  }
   const of = (groups: Num[]): Num[] => [...new Set(entries.value.filter((e) => groups.includes(e.number))
     .flatMap((e) => e.units.filter((unit) => !record.members.has(`${e.number}/${unit}`))))]
 

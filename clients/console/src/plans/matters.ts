@@ -24,9 +24,13 @@ export function useTaskMatters(): Source {
 /** Draws a running plan's step that needs a dispatcher. Its item has the run's ID, and all such steps of the run. */
 export function useStepRow(): Drawer {
   const plans = usePlans()
-  const draw: Drawer['draw'] = ([step], { id, lead, parts }) => (step.key !== lead.key ? { title: step.words, line: '' } : {
-    title: step.who, line: dotted(t('plans.steps_stuck', parts.length), step.words), attrs: { 'data-testid': 'plan-stuck' },
-    next: { label: t('queue.open'), run: () => { plans.chosen = { kind: 'run', id }; go('plans') } },
-  })
+  const draw: Drawer['draw'] = ([step], { id, lead, parts }) => {
+    if (step.key !== lead.key) return { title: step.words, line: '' }
+    return {
+      title: step.who, line: dotted(t('plans.steps_stuck', parts.length), step.words),
+      next: { label: t('queue.open'), run: () => { plans.chosen = { kind: 'run', id }; go('plans') } },
+      attrs: { 'data-testid': 'plan-stuck' },
+    }
+  }
   return { object: 'step', draw }
 }

@@ -84,7 +84,8 @@ export const useQueue = defineStore('queue', () => {
   let later: ReturnType<typeof setTimeout> | undefined
   record.watch(({ type }) => {
     if (EVENTS.includes(type)) loadSoon()
-    if (following && PROGRESS_EVENTS.includes(type)) later ??= setTimeout(() => { later = undefined; loadSoon() }, PROGRESS_MS)
+    if (!following || !PROGRESS_EVENTS.includes(type)) return
+    later ??= setTimeout(() => { later = undefined; loadSoon() }, PROGRESS_MS)
   })
   session.whenOther(() => { answer.value = chosen.value = undefined })
 

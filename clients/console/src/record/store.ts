@@ -381,8 +381,8 @@ export const useRecord = defineStore('record', () => {
     statuses, siteNames,
     groups, units, users, extensions, positions, members, patches, alerts, messages, receipts, bursts, calls, rollcalls, conferences, attendees, minutes,
     contents, carriages, overlays, requests, shared, loaded, failed, behind, groupList, watched, currentNumber, isGone,
-    everybody, unitList, positionList, connect, after, watch, clear, load, personOf, userAt, people, fixes, layers, lost, loadBursts,
-    loadMembers, needMembers, needNames, unnamed,
+    everybody, unitList, positionList, connect, after, watch, clear, load, personOf, people, fixes, layers, lost, loadBursts,
+    loadMembers, needMembers, needNames, unnamed, userAt,
     loadMessages, loadOwnMessages, loadReceipts, nameOf, naming, patchOf,
   }
 })
