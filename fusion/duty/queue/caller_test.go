@@ -201,3 +201,40 @@ func TestAnEarlierStatusThatComesLateDoesNotEndANeedForSupport(t *testing.T) {
 	d.Do(command.PersonStatusSet, state.PersonStatus{Unit: team, Activity: state.OnScene})
 	c.wantEmpty(d)
 }
+
+func TestAPassingWithoutAQuorumIsNotUndoneByItsHandIn(t *testing.T) {
+	c := newCounty(t)
+	c.above.addDispatcher("li", 102)
+	c.above.addDispatcher("wu", 103)
+	sos := c.below.Do(command.AlertRaise, state.Alert{Unit: c.below.addPerson(1)})
+	c.run(70 * time.Second)
+	c.above.take(state.Alert{ID: sos})
+	c.run(5 * time.Second)
+	reunite := c.above.GoAlone()
+	c.above.Do(command.MatterPass, matter.Deed{Matter: sos, To: "li"}) // its op is replaced before it leaves
+	c.above.Do(command.MatterPass, matter.Deed{Matter: sos, To: "wu"})
+	c.run(30 * time.Second)
+	c.wantMatter(c.below, queue.SOS, "wu@1")
+	c.above.HandInPause = time.Second
+	reunite()
+	c.run(30 * time.Second)
+	c.wantMatter(c.below, queue.SOS, "wu@1")
+}
+
+func TestSafetyThatWasTakenBackWithoutAQuorumDoesNotReturnWithItsHandIn(t *testing.T) {
+	c := newCounty(t)
+	d, press := c.below, state.Alert{Unit: c.below.addPerson(1), Device: "phone 1"}
+	sos := d.Do(command.AlertRaise, press)
+	c.run(70 * time.Second)
+	reunite := d.GoAlone()
+	d.Do(command.MatterSafe, matter.Deed{Matter: sos})
+	press.Text = "水又来了"
+	d.Do(command.AlertRaise, press)
+	c.run(30 * time.Second)
+	d.HandInPause = time.Second
+	reunite()
+	c.run(30 * time.Second)
+	if x := c.wantMatter(c.above, queue.SOS, ""); x.Safe != 0 {
+		t.Errorf("the county has %+v", x)
+	}
+}

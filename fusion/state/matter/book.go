@@ -3,6 +3,7 @@ package matter
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -190,6 +191,8 @@ func (b *Book) HasCallAfter(m *Matter, at state.Millis) bool {
 
 // Told is what another site has done about a part that it has too.
 type Told struct {
+	From    fusion.Site
+	Stamp   uint64 // of the command that has caused it there
 	TakenBy string
 	Passed  state.Millis // when it was passed to TakenBy; 0: they took it while it waited
 	Result  Result       // By is empty unless the matter has ended there
@@ -208,6 +211,9 @@ func (b *Book) Hear(part fusion.ID, t Told, mayTell func(Part) bool) {
 	if t.Result.By != "" {
 		m.AddResult(t.Result)
 	}
+	if !m.noteStamp(t.From, t.Stamp) {
+		return
+	}
 	isTakersSite := m.TakenBy == "" || SiteOf(m.TakenBy) == SiteOf(t.TakenBy) // that site knows who has the matter
 	passedLater := t.Passed > m.TakenAt
 	if t.TakenBy != "" && m.State != Ended && (isTakersSite || passedLater) {
@@ -216,6 +222,17 @@ func (b *Book) Hear(part fusion.ID, t Told, mayTell func(Part) bool) {
 	if t.Safe && m.Safe == 0 && m.State != Ended && !m.hasCallForHelpAfter(i) {
 		m.Safe = b.now
 	}
+}
+
+// noteStamp reports whether a site's word is its latest. After a lost quorum the site tells each step again, and we skip
+// those that we had: a step that we never had would otherwise undo them.
+func (m *Matter) noteStamp(from fusion.Site, stamp uint64) bool {
+	if stamp < m.Stamps[from] {
+		return false
+	}
+	m.Stamps = maps.Collect(maps.All(m.Stamps)) // other readers share the map of a decoded record
+	m.Stamps[from] = stamp
+	return true
 }
 
 // SiteOf names the site of another site's user, as state.SiteName does.

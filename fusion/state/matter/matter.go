@@ -33,6 +33,8 @@ type Matter struct {
 
 	About  fusion.ID `json:"-" cbor:"about"`            // stands for the person or incident: see AboutPerson
 	Passed bool      `json:"-" cbor:"passed,omitempty"` // TakenBy has it from another dispatcher, which no alert says
+	// Stamps has the stamp of each other site's latest word about it.
+	Stamps map[fusion.Site]uint64 `json:"-" cbor:"stamps,omitempty"`
 }
 
 // State says how far a matter has come.

@@ -54,6 +54,9 @@ func (s *Site) handIn(from *Site) {
 	for _, cmd := range held {
 		s.commands++
 		_ = s.applyCommand(cmd) // the site may refuse what the node took
+		if s.HandInPause > 0 {
+			s.net.fail(s.net.Run(s.HandInPause))
+		}
 	}
 	s.wake(0)
 }

@@ -37,6 +37,8 @@ type Site struct {
 	Sent   int // octets of frames
 	// ClockAhead is added to the times of its commands.
 	ClockAhead time.Duration
+	// HandInPause passes after each command of a hand-in, so that its ops leave before the next one.
+	HandInPause time.Duration
 
 	net      *Network
 	letters  *queue.Letters

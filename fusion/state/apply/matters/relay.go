@@ -147,7 +147,7 @@ func takeTold(c *apply.Change, x toldOp, o *op.Op, _ uint64) error {
 		}
 		return state.ForeignName(user, o.Origin)
 	}
-	told := matter.Told{TakenBy: foreign(x.TakenBy), Passed: x.Passed, Safe: x.Safe,
+	told := matter.Told{From: o.Origin, Stamp: o.HLC, TakenBy: foreign(x.TakenBy), Passed: x.Passed, Safe: x.Safe,
 		Result: matter.Result{By: foreign(x.EndedBy), At: c.At(), Text: x.Result}}
 	mayTell := func(p matter.Part) bool { return p.Unit.Site() == o.Origin || isBelow(c, p.Unit.Site(), o.Origin) }
 	b := bookOf(c)
@@ -158,7 +158,7 @@ func takeTold(c *apply.Change, x toldOp, o *op.Op, _ uint64) error {
 		b.Hear(id, told, mayTell)
 	}
 	for _, id := range x.Unread {
-		b.Hear(id, matter.Told{Safe: x.Safe}, mayTell)
+		b.Hear(id, matter.Told{From: o.Origin, Stamp: o.HLC, Safe: x.Safe}, mayTell)
 	}
 	closeBook(c, b)
 	return nil
