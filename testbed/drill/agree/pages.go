@@ -34,6 +34,9 @@ func (r pageRow) offersNotifications() bool { return r.ID == "notify" }
 const (
 	readRows = `[...document.querySelectorAll('[data-testid="queue"] [data-testid="matter"]')].map((e) =>
 		({ id: e.dataset.matter, tone: e.dataset.tone, text: e.querySelector('.head').textContent }))`
+	// Nobody talks in this drill, and an open microphone takes most of an idle desk's CPU time.
+	withoutMicrophone = `if (navigator.mediaDevices) navigator.mediaDevices.getUserMedia =
+		() => Promise.reject(new DOMException('none', 'NotFoundError'))`
 	// The form is sent again if the server was too busy.
 	isLoggedIn = `(document.querySelector('[data-testid="login-submit"]')?.click(),
 		!!document.querySelector('[data-testid="queue"]'))`
@@ -52,7 +55,7 @@ func (n *night) openPages(ctx context.Context, dir string) (*pages, error) {
 	}
 	for at, p := range n.places {
 		desk, err := peer.StartChromium(ctx, peer.ChromiumConfig{Dir: filepath.Join(dir, fmt.Sprint("browser-", at)),
-			Microphone: voice, Trust: p.node.Trust, Deaf: true})
+			Microphone: voice, Trust: p.node.Trust, Deaf: true, Script: withoutMicrophone})
 		if err != nil {
 			return all, err
 		}
