@@ -10,7 +10,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/duty/queue"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/state/matter"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
 // addCaller adds a person with the account "cunmin", who is no dispatcher.
@@ -236,5 +238,39 @@ func TestSafetyThatWasTakenBackWithoutAQuorumDoesNotReturnWithItsHandIn(t *testi
 	c.run(30 * time.Second)
 	if x := c.wantMatter(c.above, queue.SOS, ""); x.Safe != 0 {
 		t.Errorf("the county has %+v", x)
+	}
+}
+
+func TestANewCallForHelpDoesNotInheritAnEarlierResult(t *testing.T) {
+	c := newCounty(t)
+	c.shareGroup()
+	d, caller := c.below, c.below.addPerson(1)
+	first := d.writeToGroup(caller, "三人被困，请求救援")
+	c.run(5 * time.Second)
+	c.above.read(first)
+	c.above.end(c.wantMatter(c.above, queue.Plea, "zhiban"), "三人已救出")
+	c.run(5 * time.Second) // nobody at the township has read it
+
+	d.Do(command.AlertRaise, state.Alert{Unit: caller})
+	x := c.wantMatter(d, queue.SOS, "")
+	if len(x.Results) != 0 || !slices.Contains(wordsOf(x), "三人被困，请求救援") {
+		t.Errorf("the township has %+v", x)
+	}
+}
+
+func TestAnotherSitesResultIsInTheDutyLog(t *testing.T) {
+	c := newCounty(t)
+	d := c.below
+	sos := d.Do(command.AlertRaise, state.Alert{Unit: d.addPerson(1)})
+	c.run(70 * time.Second)
+	d.take(state.Alert{ID: sos})
+	d.end(c.wantMatter(d, queue.SOS, "zhiban"), "已接到镇政府")
+	c.run(5 * time.Second)
+	var lines []string
+	for _, e := range kv.List[state.Entry](kv.NewOverlay(c.above.Record), table.Entry.Key()) {
+		lines = append(lines, e.By+" "+e.Text)
+	}
+	if !slices.Equal(lines, []string{"zhiban@2 办结求救（村民1）：已接到镇政府"}) {
+		t.Errorf("the county's log has %q", lines)
 	}
 }

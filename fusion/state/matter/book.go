@@ -289,14 +289,19 @@ func (b *Book) settle(m *Matter) {
 
 // splitOff moves the texts and calls that are still owed out of a matter whose danger is over, so that it can end.
 func (b *Book) splitOff(m *Matter) {
-	var rest *Matter
-	for _, p := range m.Parts {
+	if i := slices.IndexFunc(m.Parts, Part.IsOwed); i >= 0 {
+		rest := Matter{About: m.About, Unit: m.Unit, Incident: m.Incident, Exercise: m.Exercise, Opened: m.Parts[i].Since}
+		b.moveOwed(m, b.open(rest, m.Parts[i].ID))
+	}
+}
+
+// moveOwed moves the parts that are still owed into another matter, which it returns.
+func (b *Book) moveOwed(from, to *Matter) *Matter {
+	for _, p := range from.Parts {
 		if p.IsOwed() {
-			if rest == nil {
-				rest = b.open(Matter{About: m.About, Unit: m.Unit, Incident: m.Incident, Exercise: m.Exercise, Opened: p.Since}, p.ID)
-			}
-			b.add(rest, p)
+			b.add(to, p)
 		}
 	}
-	m.Parts = slices.DeleteFunc(m.Parts, Part.IsOwed)
+	from.Parts = slices.DeleteFunc(from.Parts, Part.IsOwed)
+	return to
 }

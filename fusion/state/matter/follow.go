@@ -154,8 +154,12 @@ func (b *Book) join(x cause) {
 		return
 	}
 	m := b.openAbout(x.about)
+	fresh := Matter{About: x.about, Incident: x.incident, Exercise: x.exercise, Opened: x.Since}
+	if m != nil && x.risksLife() && !x.Carrier && m.isSettled() { // its result isn't that of a new call for help
+		m = b.moveOwed(m, b.open(fresh, x.ID))
+	}
 	if m == nil || !b.makeRoom(m) {
-		m = b.open(Matter{About: x.about, Incident: x.incident, Exercise: x.exercise, Opened: x.Since}, x.ID)
+		m = b.open(fresh, x.ID)
 	}
 	if x.Unit != state.DutyRoom(x.Unit) && m.Incident.IsZero() {
 		m.Unit = cmp.Or(m.Unit, x.Unit)

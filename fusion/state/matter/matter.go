@@ -152,6 +152,12 @@ func (m Matter) Place() Place {
 // queue shows all those as one row.
 func (m Matter) IsMinor() bool { return (m.Kind == Text || m.Kind == MissedCall) && !m.Lead().Far }
 
+// isSettled reports whether somebody has ended the matter's danger with a result, so that it needs only reading.
+func (m Matter) isSettled() bool {
+	isInDanger := func(p Part) bool { return p.risksLife() && !p.Over && !p.IsOwnCarrier() }
+	return len(m.Results) > 0 && !slices.ContainsFunc(m.Parts, isInDanger)
+}
+
 func (m Matter) indexOf(part fusion.ID) int {
 	return slices.IndexFunc(m.Parts, func(p Part) bool { return p.ID == part })
 }

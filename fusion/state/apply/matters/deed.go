@@ -79,20 +79,24 @@ func addResult(c *apply.Change, m *matter.Matter, text string, isInAlert bool) {
 	if slices.ContainsFunc(m.Results, isSame) {
 		return
 	}
-	m.AddResult(matter.Result{By: c.Cmd.By, At: c.At(), Text: text})
-	if isInAlert {
-		return
+	r := matter.Result{By: c.Cmd.By, At: c.At(), Text: text}
+	m.AddResult(r)
+	if !isInAlert {
+		logResult(c, *m, r)
 	}
+}
+
+func logResult(c *apply.Change, m matter.Matter, r matter.Result) {
 	unit, _ := kv.Get[state.Unit](c, table.Unit.Of(m.Unit))
 	incident, _ := kv.Get[state.Incident](c, table.Incident.OfID(m.Incident))
 	line := "办结" + inChinese[m.Kind] // "ended:"
 	if about := cmp.Or(unit.Label(), incident.Title); about != "" {
 		line += "（" + about + "）"
 	}
-	if text != "" {
-		line += "：" + text
+	if r.Text != "" {
+		line += "：" + r.Text
 	}
-	c.PutEntry(state.Entry{ID: c.OpID("result"), At: c.At(), Kind: state.NoteEntry, By: c.Cmd.By, Text: line,
+	c.PutEntry(state.Entry{ID: c.OpID("result").Derive(m.ID.String()), At: r.At, Kind: state.NoteEntry, By: r.By, Text: line,
 		Position: m.Position, Exercise: m.Exercise})
 }
 

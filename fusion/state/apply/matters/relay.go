@@ -160,6 +160,11 @@ func takeTold(c *apply.Change, x toldOp, o *op.Op, _ uint64) error {
 	for _, id := range x.Unread {
 		b.Hear(id, matter.Told{From: o.Origin, Stamp: o.HLC, Safe: x.Safe}, mayTell)
 	}
-	closeBook(c, b)
+	for _, change := range closeBook(c, b) { // an alert's own op doesn't bring the result into our duty log
+		isTold := func(r matter.Result) bool { return r.By == told.Result.By && r.Text == told.Result.Text }
+		if !slices.ContainsFunc(change.Before.Results, isTold) && slices.ContainsFunc(change.After.Results, isTold) {
+			logResult(c, change.After, told.Result)
+		}
+	}
 	return nil
 }
