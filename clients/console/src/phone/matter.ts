@@ -14,9 +14,12 @@ const RISKS_LIFE: QueueKind[] = ['sos', 'plea', 'casualties', 'zone', 'support']
 const shownOf = (m?: StoredMatter): string =>
   JSON.stringify(m && [m.state, m.taken_by, m.safe, m.results, m.parts.filter((p) => RISKS_LIFE.includes(p.kind))])
 
-/** The name of the dispatcher who answers for a matter now. */
-export const takerOf = (m?: NamedMatter): string | undefined =>
-  (m?.state === 'taken' && m.taken_by ? m.names[m.taken_by] : undefined)
+/** The name of the dispatcher who answers for a matter now. The site's own alarm about unread words doesn't change it. */
+export function takerOf(m?: NamedMatter): string | undefined {
+  const sounding = m?.parts.filter((p) => p.object === 'alert' && !p.over && !p.taken_by) ?? []
+  const isTaken = m?.state === 'taken' || (m?.state === 'waiting' && sounding.every((p) => p.carrier))
+  return isTaken && m.taken_by ? m.names[m.taken_by] : undefined
+}
 
 /** Returns undefined if the site has no such thing, as a node of the last release has no matters. */
 const unlessMissing = <T>(request: Promise<T>): Promise<T | undefined> => request.catch((err: unknown) => {
