@@ -38,7 +38,8 @@ export const earlyID = (p: QueuePart): string => (p.object === 'alert'
 /** An item names only one of its alerts, and doesn't list this site's carriers among its parts. */
 function isBehindAnItem(a: Alert): boolean {
   const [queue, alerts] = [useQueue(), useAlerts()]
-  if (!a.carries || isElsewhere(a.unit) || !queue.hasJudged(a)) return false
+  if (!a.carries || isElsewhere(a.unit)) return false
+  if (!queue.hasJudged(a)) return !queue.isUnknown // what it carries has a row already
   return a.state !== 'raised' || alerts.unacknowledged.some((other) => queue.itemOf(other.id))
 }
 

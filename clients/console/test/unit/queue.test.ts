@@ -194,7 +194,7 @@ it('keeps an SOS in view when a lesser emergency comes', async () => {
   raise('a')
   showAll()
   await nextTick()
-  raise('carrier', { unit: 10000, carries: 'casualties' })
+  write('m', 10003, { plea: {} })
   await vi.waitFor(() => expect(revealed).toEqual(['a']))
 })
 
@@ -209,6 +209,14 @@ it('says that it can’t be read, and shows the missed calls, reports and held w
   await nextTick()
   expect(rows().map((r) => r.dataset.matter)).toEqual(['i', 'w', 'texts--', 'queue unread'])
   expect([at('held-open'), at('missed-back')]).not.toContain(null)
+})
+
+it('gives our own carrier no row of its own before the queue has been read again', async () => {
+  showAll()
+  await readQueue([{ kind: 'casualties', object: 'report', key: 'r', incident: 'i', words: '滑坡', matter: 'item0' }])
+  raise('carrier', { unit: 10000, carries: 'casualties' })
+  await nextTick()
+  expect(rows().map((r) => r.dataset.matter)).toEqual(['item0'])
 })
 
 it('shows a landslide in one row, and takes its report, its text and its carrier with one click', async () => {
