@@ -91,6 +91,7 @@ function messageText(m: Message, receipts: Receipt[]): string {
   const mark = m.plea ?? m.unclear
   const summary = mark ? `${words} · ${readerText(mark.read_by)}` : words
   if (!m.sign || isTakenAtDesk(m)) return summary // nobody has to sign for it
+  if (m.order && !m.calls_off) return summary // the order's own line has its one count
   const signed = receipts.filter((r) => r.message === m.id && r.state === 'signed')
   const names = signed.map((r) => `${nameOf(r.recipient)} ${clock(r.steps.find((s) => s.state === 'signed')?.at ?? m.at)}`).join('、')
   return `${summary} · ${signed.length ? t('duty.signed', { n: signed.length, names }) : t('duty.unsigned')}`

@@ -4,7 +4,7 @@ import { linesOf } from '../../src/duty/lines'
 import { shiftBegan } from '../../src/positions/shift'
 import ShiftLog from '../../src/positions/ShiftLog.vue'
 import { useSession } from '../../src/session/store'
-import type { Alert, Handover, Me } from '../../src/wire/types'
+import type { Alert, Handover, Me, Message } from '../../src/wire/types'
 import { show } from './page'
 
 afterEach(() => { vi.useRealTimers(); vi.unstubAllGlobals() })
@@ -49,4 +49,12 @@ it('lists the taking and the end of an alert at their own times', () => {
   expect(linesOf({ alerts }).map((l) => l.at)).toEqual([10, 20, 30])
   expect(linesOf({ alerts, from: 15, to: 25 })).toMatchObject([{ at: 20, by: 'li' }])
   expect(linesOf({ alerts, from: 25, to: 35 })).toMatchObject([{ by: 'wang', text: expect.stringContaining('已救出') as string }])
+})
+
+it('gives an order’s message no count beside that of its order', () => {
+  setActivePinia(createPinia())
+  const message = { id: 'm', from: 10001, to: [10100], at: 1, text: '立即转移', sign: true } as Message
+  const textOf = (m: Message) => linesOf({ messages: [m] })[0].text
+  expect(textOf(message)).toMatch(/立即转移 · /)
+  expect(textOf({ ...message, order: 'o' })).toMatch(/立即转移$/)
 })
