@@ -8,6 +8,7 @@ import { stamp } from '../ui/time'
 import { get } from '../wire/http'
 import type { List, Phrase, Problem } from '../wire/types'
 import { maintains, remedyOf } from './address'
+import { guideFor } from './guides'
 
 /** The site's problems, read again with each status. Those with the same cause and remedy share an entry. */
 const [status, link, settings] = [useStatus(), useLink(), useSettings()]
@@ -42,7 +43,10 @@ const whatOf = (p: Problem) => (p.kind === 'upgrade_waits' && !maintains() ? t('
         <span v-if="p.urgent" class="chip warn">{{ $t('problems.urgent') }}</span>
         {{ whatOf(p) }} <small class="dim">{{ $t('problems.since', { at: stamp(p.since) }) }}</small>
       </h3>
-      <p><span class="dim">{{ say(same[0].why) }}</span> {{ remedyOf(same[0].do) }}</p>
+      <p>
+        <span class="dim">{{ say(same[0].why) }}</span> {{ remedyOf(same[0].do) }}
+        <a v-if="guideFor(same[0].kind)" :href="guideFor(same[0].kind)" target="_blank">{{ $t('problems.guide') }}</a>
+      </p>
     </article>
   </section>
 </template>

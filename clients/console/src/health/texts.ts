@@ -5,6 +5,7 @@ export const zh = {
   degraded: { upkeep: '有待维护事项' },
   problems: {
     title: '问题', none: '没有发现问题。', light: '待维护 {n} 项', urgent: '紧急', since: '始于 {at}', tell: '请通知运维。',
+    guide: '处理步骤',
     kind: {
       node_unfit: '节点未正常服务', telephone_refused: '话机注册被拒', program_missing: '缺少程序',
       voice_failed: '外接语音不能用', nobody_takes_sos: '无人能接警', people_unreachable: '有人联系不上',
@@ -37,6 +38,7 @@ export const en: typeof zh = {
   problems: {
     title: 'Problems', none: 'No problems.', light: '1 problem | {n} problems', urgent: 'Urgent', since: 'since {at}',
     tell: 'Tell operations.',
+    guide: 'Steps, in Chinese',
     kind: {
       node_unfit: 'a node doesn’t serve fully', telephone_refused: 'a telephone is refused',
       voice_failed: 'the better voice fails', nobody_takes_sos: 'nobody could take an SOS',
