@@ -8,12 +8,12 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/nodes/pki"
 	"github.com/guantong-net/guantong/testbed/peer"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 func TestTheStartAsksAgainOnlyWhereTheServerSaysSo(t *testing.T) {
@@ -25,7 +25,7 @@ func TestTheStartAsksAgainOnlyWhereTheServerSaysSo(t *testing.T) {
 		&peer.Refusal{Status: http.StatusBadRequest, Detail: "the line is busy: yes"}: 1,
 		errors.New("no such file"):                                                    1,
 	} {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			tries := 0
 			err := insist(t.Context(), func() error {
 				if tries++; tries < 3 {
