@@ -43,10 +43,8 @@ const whatOf = (p: Problem) => (p.kind === 'upgrade_waits' && !maintains() ? t('
         <span v-if="p.urgent" class="chip warn">{{ $t('problems.urgent') }}</span>
         {{ whatOf(p) }} <small class="dim">{{ $t('problems.since', { at: stamp(p.since) }) }}</small>
       </h3>
-      <p>
-        <span class="dim">{{ say(same[0].why) }}</span> {{ remedyOf(same[0].do) }}
-        <a v-if="guideFor(same[0].kind)" :href="guideFor(same[0].kind)" target="_blank">{{ $t('problems.guide') }}</a>
-      </p>
+      <p><span class="dim">{{ say(same[0].why) }}</span> {{ remedyOf(same[0].do) }}</p>
+      <a v-if="guideFor(same[0].kind)" :href="guideFor(same[0].kind)" target="_blank">{{ $t('problems.guide') }}</a>
     </article>
   </section>
 </template>
