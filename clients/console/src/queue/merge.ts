@@ -4,7 +4,7 @@ import { dotted, some, urgency, type Action, type Matter } from './matter'
 /** Makes one row of all that the sources say about one matter. The most urgent leads, and the others add to it. */
 export function merge(all: Matter[]): Matter {
   if (all.length === 1) return all[0]
-  const rows = [...all].sort((a, b) => urgency(b) - urgency(a))
+  const rows = [...all].sort((a, b) => urgency(b) - urgency(a) || Number(!!a.follows) - Number(!!b.follows))
   const [lead, ...others] = rows
   const { next } = lead
   const actions = some(...lead.actions ?? [], ...others.flatMap((m) => [m.next, ...m.actions ?? []]))

@@ -4,13 +4,13 @@ import { isInMatter, rowOf, urgency, type Drawer, type Matter, type Source } fro
 import { merge } from './merge'
 import { useQueue } from './store'
 
-/** The rows of an item's objects. Only the lead's has a rank, so the others merge into that. */
+/** The rows of an item's objects. Only those of the lead's kind have a rank, so the others merge into them. */
 function rowsOf(item: QueueItem, drawers: Drawer[]): Matter[] {
   const others = item.parts.filter((p) => !isInMatter(p))
   return groupBy(others, (p) => `${p.object} ${p.key}`).map((parts) => {
     const [{ object, key }] = parts
     const row = { ...rowOf({ id: item.id, lead: parts[0] }), formerly: [key] }
-    const leads = object === item.lead.object && key === item.lead.key
+    const leads = parts[0].kind === item.lead.kind && !isInMatter(item.lead)
     const drawn = drawers.find((d) => d.object === object)?.draw(parts, item)
     return { ...row, ...drawn, ...!leads && { rank: 'other', exercise: item.lead.exercise } }
   })

@@ -89,7 +89,7 @@ it("shows a plan's stuck steps as one row, and a report that hasn't arrived in i
   const step = { kind: 'unconfirmed', object: 'step', who: '台风夜' } as const
   const report = { kind: 'deadline', incident: 'i', words: '滑坡' } as const
   await readQueue([{ ...step, key: 's1', words: '巡堤' }, { ...step, key: 's2', words: '泄洪' }],
-    [{ ...report, object: 'sent_report', key: 'r', who: '松阳县' }, { ...report, object: 'incident', key: 'i' }])
+    [{ ...report, object: 'incident', key: 'i' }, { ...report, object: 'sent_report', key: 'r', who: '松阳县' }])
   expect(rows().map((r) => r.textContent))
     .toEqual([expect.stringMatching(/^台风夜.*2 .*巡堤.*泄洪/s), expect.stringMatching(/^待上报 · 滑坡.*松阳县没有收到/s)])
 })
