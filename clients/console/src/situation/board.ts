@@ -22,12 +22,13 @@ type Kind = SituationItem['kind']
 const IN_QUEUE: Kind[] = ['alert', 'text', 'support', 'incoming', 'deadline', 'missed', 'site']
 const { t } = i18n.global
 
-const KIND_OF_OBJECT: Record<string, Kind | undefined> = { notice: 'warning', sent_report: 'report' }
-
-/** The item that says more about a matter, such as its order, its warning, its site or its incident. */
+/**
+ * The item that says more about a matter: its order, its warning, its site or its incident. A step or a report that
+ * hasn't arrived keeps its line under `away`, since its row is often out of sight.
+ */
 const isAbout = (x: SituationItem, { lead }: SituationMatter): boolean => (x.kind === 'incident'
   ? x.id === lead.incident
-  : x.id === lead.key && x.kind === (KIND_OF_OBJECT[lead.object] ?? lead.object))
+  : x.id === lead.key && x.kind !== 'step' && x.kind === (lead.object === 'notice' ? 'warning' : lead.object))
 
 function matterRow(s: Situation, matter: SituationMatter, names: number): Matter {
   const [{ lead }, row] = [matter, { ...rowOf(matter), colour: matter.lead.colour }]
@@ -37,7 +38,7 @@ function matterRow(s: Situation, matter: SituationMatter, names: number): Matter
   if (s.exercise && !lead.exercise && lead.object !== 'site') row.marks = [{ text: t('exercise.real'), testid: 'real' }]
   switch (lead.object) {
     case 'site': return item ? { ...row, title: title(item) } : row
-    case 'step': return { ...row, title: lead.who ?? row.title, line: item ? title(item) : lead.words }
+    case 'step': return { ...row, title: lead.who ?? row.title, line: lead.words }
     case 'sent_report':
       return { ...row, title: dotted(kindName(lead), lead.words), line: t('warnings.row.sites', { sites: lead.who }) }
     case 'notice': return { ...row, title: lead.words ?? row.title, line: facts }
