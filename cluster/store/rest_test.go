@@ -4,9 +4,12 @@ import (
 	"bytes"
 	"fmt"
 	"runtime/pprof"
+	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/dgraph-io/badger/v4"
 )
 
 func compactorsRun(t *testing.T) bool {
@@ -30,6 +33,9 @@ func TestCompactorsRestBetweenWritesAndLoseNothing(t *testing.T) {
 		s.mu.Lock()
 		if s.current.resting != nil {
 			rested++
+			if s.current.needsCompaction() {
+				t.Errorf("after write %d they rest although they have work", i)
+			}
 			// A goroutine is listed for a moment after it has said that it is done.
 			for limit := time.Now().Add(time.Minute); compactorsRun(t); {
 				if time.Now().After(limit) {
@@ -41,7 +47,10 @@ func TestCompactorsRestBetweenWritesAndLoseNothing(t *testing.T) {
 		}
 		s.mu.Unlock()
 	}
-	if rested == 0 || rested == rounds {
+	// On a busy machine a write lasts so long that they can do their work meanwhile, and may then rest after each.
+	isBelowLevel0 := func(l badger.LevelInfo) bool { return l.Level > 0 && l.NumTables > 0 }
+	hasCompacted := slices.ContainsFunc(s.current.badger.Levels(), isBelowLevel0)
+	if rested == 0 || (rested == rounds && !hasCompacted) {
 		t.Errorf("they rested after %d of %d writes, which filled enough tables for a compaction", rested, rounds)
 	}
 	noError(t, s.View(func(tx *Tx) error {
