@@ -5,7 +5,7 @@ package store
 
 const (
 	maxSmallTable = 2048 // keys
-	// A table's keys are listed after so many misses. One that proves too large is tried again after many more.
+	// A table's keys are listed after so many misses. A table that is too large is tried again after many more.
 	firstListing, missesPerListing = 256, 16 * maxSmallTable
 )
 

@@ -31,13 +31,13 @@ export const useMatters = defineStore('matters', () => ({
     // This desk's own trouble.
     useStatusMatters(), useRequestMatters(), useLostOrderMatters(), useLeftOutMatters(),
 
-    // What is addressed to this user.
+    // Things addressed to this user.
     useOrderedMatters(), useOwnNoticeMatters(), useAnswerMatters(), useOwnMessageMatters(), useTaskMatters(),
 
-    // What rings or runs at this desk.
+    // Calls that ring or run at this desk.
     useCallMatters(), useConferenceMatters(), useUnheardMatters(),
 
-    // What waits on a page of its own, and isn't in the server's queue.
+    // Work that has a page of its own, and isn't in the server's queue.
     usePartnerMatters(), useEnrolmentMatters(), useGroupEditMatters(),
 
     useNotifyMatters(),
