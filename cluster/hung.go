@@ -9,11 +9,51 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hashicorp/raft"
+
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
 // probeEvery is how often a failed disk is tested.
 const probeEvery = time.Second
+
+// callElectionWithin bounds callElection. By then the others begin an election themselves.
+const callElectionWithin = 300 * time.Millisecond
+
+// callElection asks the voter with the longest log to stand at once, after the leader's own log has failed. The write
+// deadline has cost a second already, and election timeouts on top of that would make the others go on alone.
+func (n *Node) callElection(ctx context.Context) {
+	if leader := n.Leader(); n.cfg.Peers == nil || (leader != "" && leader != n.cfg.NodeID) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, callElectionWithin)
+	defer cancel()
+	var best raft.Server
+	var longest uint64
+	for _, s := range n.raft.GetConfiguration().Configuration().Servers {
+		if s.Suffrage != raft.Voter || string(s.ID) == n.cfg.NodeID {
+			continue
+		}
+		_, address := addressOf(s.Address)
+		p, err := n.cfg.Peers.Progress(ctx, string(s.ID), address)
+		if p.Term > n.raft.CurrentTerm() { // the others have an election already
+			return
+		}
+		if err == nil && p.Last > longest {
+			best, longest = s, p.Last
+		}
+	}
+	if best.ID == "" {
+		return
+	}
+	asked := make(chan error, 1)
+	request := &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
+	go func() { asked <- n.transport.TimeoutNow(best.ID, best.Address, request, new(raft.TimeoutNowResponse)) }()
+	select {
+	case <-asked: // if it failed, the election timeouts remain
+	case <-ctx.Done():
+	}
+}
 
 // awaitDisk waits until a failed disk works again, if this node is the only voter: reopening the node earlier
 // would block on the disk and stop speech, too. With other voters it returns at once, since they have the

@@ -1,6 +1,7 @@
 package cluster_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -82,6 +83,36 @@ func TestNodeThatCannotStoreATermIsSilentAndCloses(t *testing.T) {
 		case <-closed:
 		case <-time.After(time.Minute):
 			t.Fatal("Close didn't return")
+		}
+	})
+}
+
+func TestALeaderWhoseDiskHangsIsReplacedWithoutAnElectionTimeout(t *testing.T) {
+	dir := t.TempDir()
+	bubble.Test(t, func(t *testing.T) {
+		w, disks := newTestNetwork(), make(map[string]*faultyLog)
+		w.configure = func(c *cluster.Config) {
+			f := &faultyLog{}
+			disks[c.NodeID] = f
+			*c = c.UnderLog(func(l raft.LogStore) raft.LogStore { f.LogStore = l; return f })
+		}
+		first := w.open(t, dir, 1)
+		nodes := []*cluster.Node{first, w.join(t, dir, first, 2), w.join(t, dir, first, 3)}
+		defer runAll(t, nodes)()
+		eventually(t, "three voters", func() bool { return voters(nodes[0]) == 3 && voters(nodes[2]) == 3 })
+		addFixtures(t, nodes[0])
+		old := findLeader(nodes, nil)
+		hungLog := disks[old.Status().NodeID]
+		hungLog.disk.Hang()
+		defer hungLog.disk.Heal()
+		cmd, err := old.Command(command.MessagePost, fusion.ID{}, "zhang", message("the leader's disk hangs"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		go func() { _, _ = old.Propose(t.Context(), cmd) }()
+		time.Sleep(time.Second + 200*time.Millisecond) // the write deadline, and less than an election timeout
+		if !slices.ContainsFunc(nodes, func(n *cluster.Node) bool { return n != old && n.Leads() }) {
+			t.Error("no other node leads")
 		}
 	})
 }

@@ -412,6 +412,7 @@ func (n *Node) Run(ctx context.Context) error {
 		case <-n.done:
 			return nil
 		case <-n.raftlog.Failed():
+			n.callElection(ctx)
 			n.awaitDisk(ctx) // the only voter waits for its disk, since reopening would block on it
 			return n.raftlog.Err()
 		case err := <-n.upkeep.reopen:
