@@ -32,6 +32,8 @@ type Profile struct {
 	Device string
 	// Broadcast says that the neighbour hears what the device sends to all: see transports.NetLink.
 	Broadcast bool
+	// Clear says that the station's licence forbids encryption. Its packets are then only authenticated.
+	Clear bool
 }
 
 // Live limits live speech on a bearer. The zero value means that its links carry none, whatever they
