@@ -1,6 +1,7 @@
 package servers
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -217,6 +218,21 @@ func (d *rotDrill) checkWhole(ctx context.Context, n *site.Node, damage string) 
 	if _, err := n.Command(ctx, "state verify"); err != nil {
 		return err
 	}
+	// The check itself writes to the log, so the hashes are asked for again until all nodes have applied that.
+	var differ error
+	_, _, err := harness.PollFor(ctx, settleLimit, 100*time.Millisecond, func() (bool, error) {
+		differ = d.compareStates(ctx)
+		return differ == nil, nil
+	})
+	if err := cmp.Or(differ, err); err != nil {
+		return err
+	}
+	return d.readAll(ctx, n, damage)
+}
+
+const settleLimit = 3 * time.Second
+
+func (d *rotDrill) compareStates(ctx context.Context) error {
 	hashes := make(map[string]bool)
 	for _, node := range d.site.Nodes {
 		hash, err := node.Command(ctx, "state hash")
@@ -228,5 +244,5 @@ func (d *rotDrill) checkWhole(ctx context.Context, n *site.Node, damage string) 
 	if len(hashes) > 1 {
 		return fmt.Errorf("the states differ: %v", hashes)
 	}
-	return d.readAll(ctx, n, damage)
+	return nil
 }
