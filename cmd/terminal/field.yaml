@@ -58,8 +58,9 @@ beidou:
   bits: 0           # the size of a message, from the contract. 0: what the card's level says
   frequency: 0      # BDS-3: of the uplink, 1 to 5; 0: 2
   payload_last: false # BDS-3: true if the terminal wants the payload as the last field of $CCTCQ
+  unencrypted: false # true: for a station whose licence forbids encryption
 
-# A shortwave radio (短波) with a data modem. Its messages are authenticated, but anybody who listens can read them.
+# A shortwave radio (短波) with a data modem.
 shortwave:
   port: ""          # a KISS modem: tcp://127.0.0.1:8001 (direwolf) or a serial port; or the data port of a modem that repeats by itself; empty: none
   baud: 9600        # of a serial port
@@ -72,6 +73,7 @@ shortwave:
   keying: 0s        # of the transmitter before each packet; 0s: 300ms
   packet: 0         # bytes in a packet, 32 to 256; 0: 132
   lowest: routine   # the lowest precedence that may go by it
+  unencrypted: false # true: for a station whose licence forbids encryption, as amateur licences usually do
   rig: ""           # host:port of rigctld, which tunes the radio; empty: by hand
   keys: false       # true: the transmitter is keyed by rigctld when the modem says so
   plan: []          # [{from: "07:00", frequency: 7050000, mode: PKTUSB}], Beijing time, as the home site has it
@@ -82,6 +84,7 @@ shortwave:
 #     directory: /      # where it runs
 #     home: "7"         # the home site's address in the adapter's network
 #     above: {42: "1"}  # those of sites above it
+#     unencrypted: false # true: for a station whose licence forbids encryption
 adapters: []
 
 # Push-to-talk needs an IP link to the site's console port, and the log-in of a user who acts as this terminal's unit.

@@ -52,6 +52,8 @@ type terminalSettings struct {
 	Home      string   `yaml:"home"` // that site's address
 
 	Above map[fusion.Site]string `yaml:"above"` // those of sites that may stand in for it
+
+	Unencrypted bool `yaml:"unencrypted"`
 }
 
 func describeAtTerminal(t terminalSettings, n kind.Node) (kind.Device, error) {
@@ -62,7 +64,8 @@ func describeAtTerminal(t terminalSettings, n kind.Node) (kind.Device, error) {
 	for _, site := range slices.Sorted(maps.Keys(t.Above)) {
 		peers = append(peers, Peer{Site: site, Address: t.Above[site]})
 	}
-	return describe(Settings{Name: t.Name, Role: protocol.Packets, Command: t.Command, Directory: t.Directory, Peers: peers}, n)
+	return describe(Settings{Name: t.Name, Role: protocol.Packets, Command: t.Command, Directory: t.Directory, Peers: peers,
+		Unencrypted: t.Unencrypted}, n)
 }
 
 func (s Settings) people() handset.Config {

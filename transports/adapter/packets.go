@@ -22,7 +22,7 @@ const (
 func newPackets(s Settings, log *slog.Logger) (*Adapter, transports.ThinBearer) {
 	a := newAdapter(s, log)
 	p := &packets{name: s.Name, peers: s.Peers, health: a.health, sender: newSender(a.health),
-		changed: make(chan struct{}, 1)}
+		clear: s.Unencrypted, changed: make(chan struct{}, 1)}
 	a.role = p
 	return a, p
 }
@@ -31,6 +31,7 @@ func newPackets(s Settings, log *slog.Logger) (*Adapter, transports.ThinBearer) 
 type packets struct {
 	name    string
 	peers   []Peer
+	clear   bool // see bearer.Profile.Clear
 	health  *health
 	sender  *sender
 	changed chan struct{}
@@ -45,7 +46,8 @@ func (p *packets) describe(*transports.GatewayState) {}
 func (p *packets) attach(s *session) {
 	p.sender.attach(s)
 	profile := transports.Profile{Name: p.name, Device: p.name, Rate: int64(s.hello.BitRate), Delay: s.hello.Delay(),
-		Frame: s.hello.MaxPacket, Period: s.hello.Period(), HalfDuplex: s.hello.HalfDuplex, Lowest: fusion.Routine}
+		Frame: s.hello.MaxPacket, Period: s.hello.Period(), HalfDuplex: s.hello.HalfDuplex, Lowest: fusion.Routine,
+		Clear: p.clear}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.links = make(map[protocol.Word]*link)

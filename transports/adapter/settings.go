@@ -22,7 +22,9 @@ type Settings struct {
 	Command   []string      `yaml:"command"`
 	Directory string        `yaml:"directory"` // where the program runs; empty: /
 
-	Peers []Peer `yaml:"peers"` // for packets
+	// For packets.
+	Peers       []Peer `yaml:"peers"`
+	Unencrypted bool   `yaml:"unencrypted"` // the station's licence forbids encryption
 
 	// Handsets are also a radio channel's radios, and their Unit is then the channel's own.
 	Handsets handset.Config `yaml:",inline"`
@@ -78,7 +80,7 @@ func (s Settings) checkRole(here fusion.Site) error {
 	switch {
 	case !s.Role.Valid():
 		return fmt.Errorf("role: %q: packets, handsets or radio", s.Role)
-	case s.Role != protocol.Packets && len(s.Peers) > 0, s.Role != protocol.Radio && hasChannel,
+	case s.Role != protocol.Packets && (len(s.Peers) > 0 || s.Unencrypted), s.Role != protocol.Radio && hasChannel,
 		s.Role != protocol.Handsets && s.Handsets.Inbox != 0, s.Role == protocol.Packets && hasPeople:
 		return fmt.Errorf("it has settings of another role than %s: each role needs an adapter of its own", s.Role)
 	case s.Role == protocol.Packets:

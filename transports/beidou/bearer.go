@@ -121,7 +121,7 @@ func (l *link) Profile() transports.Profile {
 	octets := l.card.Octets(Code)
 	return transports.Profile{Name: Name, Rate: max(int64(float64(octets*8)/l.card.Period.Seconds()), 1),
 		Delay: typicalDelay, Frame: octets, Lowest: fusion.Routine, Period: l.card.Period,
-		Device: l.card.Number.String(), Broadcast: l.peer.Subordinate}
+		Device: l.card.Number.String(), Broadcast: l.peer.Subordinate, Clear: l.terminal.cfg.Clear}
 }
 
 // Remote implements transports.ThinLink.

@@ -78,6 +78,7 @@ type fieldSettings struct {
 	Frequency int                    `yaml:"frequency"`
 
 	PayloadLast bool `yaml:"payload_last"`
+	Unencrypted bool `yaml:"unencrypted"`
 }
 
 func (f fieldSettings) describe(n kind.Node) (_ []kind.Device, err error) {
@@ -85,7 +86,7 @@ func (f fieldSettings) describe(n kind.Node) (_ []kind.Device, err error) {
 		return nil, nil
 	}
 	s := Settings{Device: serial.Device{Name: Name, Port: f.Port, Baud: f.Baud}, Bits: f.Bits, Frequency: f.Frequency,
-		PayloadLast: f.PayloadLast, Peers: []peerSettings{{Site: n.Home, Card: f.Home}}}
+		PayloadLast: f.PayloadLast, Unencrypted: f.Unencrypted, Peers: []peerSettings{{Site: n.Home, Card: f.Home}}}
 	var above []kind.Neighbour
 	for _, site := range slices.Sorted(maps.Keys(f.Above)) {
 		s.Peers = append(s.Peers, peerSettings{Site: site, Card: f.Above[site]})

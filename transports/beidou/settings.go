@@ -23,6 +23,7 @@ type Settings struct {
 	Envelope      Profile            `yaml:"envelope"`     // of all handsets
 	Envelopes     map[string]Profile `yaml:"envelopes"`    // of single handsets, by their numbers
 	Broadcast     Number             `yaml:"broadcast"`    // see Config.Broadcast
+	Unencrypted   bool               `yaml:"unencrypted"`  // see Config.Clear
 	Peers         []peerSettings     `yaml:"peers"`
 	Handsets      handset.Config     `yaml:",inline"`
 }
@@ -92,6 +93,6 @@ func (s Settings) Config() Config {
 			c.Profiles[Number(card)] = cmp.Or(s.Envelopes[p.Number], s.Envelope)
 		}
 	}
-	c.Broadcast = s.Broadcast
+	c.Broadcast, c.Clear = s.Broadcast, s.Unencrypted
 	return c
 }

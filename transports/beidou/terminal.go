@@ -30,6 +30,8 @@ type Config struct {
 	Peers []Peer
 	// Broadcast is the address at which a command card reaches all its subordinate cards (通播); 0: none.
 	Broadcast Number
+	// Clear says that the station's licence forbids encryption.
+	Clear bool
 	// Handsets are the cards of known people. All that they send is passed on, in whatever coding or
 	// sentence.
 	Handsets []Number

@@ -156,6 +156,7 @@ func (l *link) Profile() transports.Profile {
 		Rate: int64(packetOctets * 8 * time.Second / packetEvery), // bit/s
 		// Setting Period also tells the relay that packets may arrive out of order.
 		Period: packetEvery,
+		Clear:  l.phone.cfg.Clear,
 	}
 }
 

@@ -35,6 +35,7 @@ type Config struct {
 	// there.
 	Peers  []Peer
 	Lowest fusion.Precedence
+	Clear  bool // the station's licence forbids encryption
 	Keys   bool // callers press * to talk and # to stop; else they just speak
 
 	Events   switchboard.LineEvents

@@ -27,6 +27,7 @@ type Settings struct {
 	Entry         fusion.Number  `yaml:"entry"`
 	Peers         []Peer         `yaml:"peers"`
 	Lowest        string         `yaml:"lowest"`
+	Unencrypted   bool           `yaml:"unencrypted"` // see Config.Clear
 	Handsets      handset.Config `yaml:",inline"`
 }
 
@@ -52,7 +53,8 @@ func (s Settings) Check(here fusion.Site) error {
 
 // Config returns the phone's configuration, with its PIN.
 func (s Settings) Config() (c Config, err error) {
-	c = Config{Name: s.Name, Port: s.Port, Open: s.Device.Config().Open, Keys: s.Keys, Peers: s.Peers}
+	c = Config{Name: s.Name, Port: s.Port, Open: s.Device.Config().Open, Keys: s.Keys, Peers: s.Peers,
+		Clear: s.Unencrypted}
 	if len(s.Record) > 0 {
 		c.Sound = Commands(s.Record, s.Play)
 	}

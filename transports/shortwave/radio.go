@@ -43,6 +43,7 @@ type Config struct {
 	Keying   time.Duration     // time that the transmitter needs before each packet; 0: 300 ms
 	Packet   int               // largest packet in octets; 0: 132, and 110 for frames of the net
 	Lowest   fusion.Precedence // the least urgent level that is sent
+	Clear    bool              // the station's licence forbids encryption
 	// Guard returns the command of a process that releases the transmitter through the rigctld at address if
 	// this process dies (ptt.Command); nil for none.
 	Guard func(address string) ([]string, error)
@@ -188,7 +189,7 @@ func (r *Radio) packetTime(octets int) time.Duration {
 // profile describes a link. With a KISS modem, the rate is what remains after keying and headers.
 func (r *Radio) profile() transports.Profile {
 	p := transports.Profile{Name: bearerName, Rate: r.cfg.Rate, Delay: r.cfg.Delay, Frame: r.cfg.Packet,
-		Lowest: r.cfg.Lowest, Device: r.cfg.Name}
+		Lowest: r.cfg.Lowest, Device: r.cfg.Name, Clear: r.cfg.Clear}
 	if !r.cfg.isARQ() {
 		p.Rate = max(int64(float64(8*r.cfg.Packet)/r.packetTime(r.cfg.Packet).Seconds()), 1)
 		p.HalfDuplex = true

@@ -29,6 +29,8 @@ type Settings struct {
 	Rig      string        `yaml:"rig"`    // host:port of rigctld, which controls the transceiver
 	Keys     bool          `yaml:"keys"`   // this program switches the transmitter on, through rigctld
 	Plan     []Hour        `yaml:"plan"`
+
+	Unencrypted bool `yaml:"unencrypted"` // see Config.Clear
 }
 
 // Hour is a line of the frequency plan: the frequency that is used from a time of day on.
@@ -43,7 +45,7 @@ type Hour struct {
 func (s Settings) Config(stations []Station, zone *time.Location) (Config, error) {
 	port := serial.Config{Address: s.Port, Baud: s.Baud}
 	c := Config{Name: s.Name, Port: s.Port, Call: s.Call, Stations: stations, Rate: s.Rate, Delay: s.Delay, Keying: s.Keying, Packet: s.Packet, Guard: ptt.Command,
-		Open: func(ctx context.Context) (serial.Port, error) { return serial.Open(ctx, port) }}
+		Clear: s.Unencrypted, Open: func(ctx context.Context) (serial.Port, error) { return serial.Open(ctx, port) }}
 	lowestErr := c.Lowest.UnmarshalText([]byte(cmp.Or(s.Lowest, fusion.Routine.String())))
 	errs := []error{port.Check(), lowestErr, c.Check()}
 	if s.Commands != "" {
