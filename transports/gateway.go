@@ -85,6 +85,8 @@ const (
 	FaultRestarted   = "restarted"    // an adapter's program has lately ended or hung
 	FaultMisbehaves  = "misbehaves"   // it has lately broken the protocol
 	FaultNotSent     = "not_sent"     // its last packet or text didn't leave
+
+	FaultMisconfigured = "misconfigured" // the device and its settings don't fit each other
 )
 
 // Tester may be implemented by a Gateway. It allows testing a device before people rely on it (guantong

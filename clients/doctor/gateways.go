@@ -52,6 +52,8 @@ var faults = map[string]struct{ what, do problem.Phrase }{
 		say("给每台设备各自的编号。", "Give each device its own number.")},
 	"wrong_device": {say("接的不是这种设备", "is another kind of device"),
 		say("核对配置中的端口。", "Check its port in the configuration.")},
+	"misconfigured": {say("与配置不符", "doesn't fit its settings"),
+		say("按下述原因修改配置或设备的设置。", "Change the configuration or the device, as the reason says.")},
 	"overloaded": {say("超出容量", "is overloaded"),
 		say("减少业务量，或增加容量。", "Give it less to carry, or more room.")},
 	"no_pictures": {say("没有可用画面", "sends no usable video"),

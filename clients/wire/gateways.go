@@ -18,11 +18,11 @@ type GatewayState struct {
 	Signal string       `json:"signal,omitempty"` // as the device reports it
 	Bars   int          `json:"bars"`             // signal strength, 0 to 5; -1: unknown
 	// Fault is unplugged, no_answer, refused, no_card, no_signal, transmitter (it can't transmit), stuck (a carrier
-	// blocks a channel), doubled (another device claims the same identity), wrong_device, overloaded, no_pictures,
-	// b_frames, missed_call, no_credit, low_credit, no_balance (the balance isn't known), no_replies (they can't be
-	// fetched), no_results (its listener is down), unchecked (its refusals can't be told from success), restarted
-	// (an adapter's program has lately ended or hung), misbehaves (it has lately broken the protocol) or not_sent
-	// (its last packet or text didn't leave). A service that wants no requests for a while has paused.
+	// blocks a channel), doubled (another device claims the same identity), wrong_device, misconfigured, overloaded,
+	// no_pictures, b_frames, missed_call, no_credit, low_credit, no_balance (the balance isn't known), no_replies
+	// (they can't be fetched), no_results (its listener is down), unchecked (its refusals can't be told from success),
+	// restarted (an adapter's program has lately ended or hung), misbehaves (it has lately broken the protocol) or
+	// not_sent (its last packet or text didn't leave). A service that wants no requests for a while has paused.
 	Fault    string            `json:"fault,omitempty"`
 	Why      string            `json:"why,omitempty"` // the fault in one line, and what to do
 	Channels []GatewayChannel  `json:"channels"`      // its half-duplex channels

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -24,7 +25,7 @@ type BeidouSky struct {
 	mu        sync.Mutex
 	random    *rand.Rand
 	terminals map[uint32]*BeidouTerminal
-	listeners map[uint32][]*BeidouTerminal // by their broadcast address
+	listeners map[uint32][]*BeidouTerminal // by the further addresses that they hear
 	log       []BeidouSent
 	running   sync.WaitGroup
 }
@@ -67,6 +68,8 @@ type BeidouCard struct {
 	Level      int           // class of the card, as it reports it
 	Bits       int           // limit for one message
 	Broadcast  uint32        // a further address at which it receives (通播); 0: none
+	Overhears  []uint32      // further recipients whose messages it passes to the host, as a command terminal may
+	Forbidden  []uint32      // recipients to which it may not send
 
 	Missing     bool // there is no card in the terminal
 	Mute        bool // it answers nothing
@@ -75,12 +78,18 @@ type BeidouCard struct {
 	Halves      bool // half a sentence precedes each sentence
 	NoFeedback  bool // it sends, but gives no feedback
 	Both        bool // it also answers queries of the other generation, saying that there is no card
+	SelfCheck   bool // it also states Bits, in $BDZDX
 	Unheard     int  // number of its answers about the card that get lost
 	// It keeps a message that comes too early, reports that, and sends it later by itself.
 	Keeps  bool
 	Slower time.Duration // by which its period is longer than it reports
 	// Reason for which it sends nothing: 2 inhibited, 3 silence, 4 no signal, 6 no permission.
 	Refusal int
+}
+
+// OrdinaryBeidouCard returns today's usual card: BDS-3 of level 2, with 229 octets a minute.
+func OrdinaryBeidouCard(number uint32) BeidouCard {
+	return BeidouCard{Number: number, Generation: 3, Period: time.Minute, Level: 2, Bits: 1835}
 }
 
 // NewBeidouSky returns a sky without terminals.
@@ -119,8 +128,11 @@ func (s *BeidouSky) Terminal(c BeidouCard) *BeidouTerminal {
 	t := &BeidouTerminal{sky: s, card: c}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.terminals[c.Number] = t; c.Broadcast != 0 {
-		s.listeners[c.Broadcast] = append(s.listeners[c.Broadcast], t)
+	s.terminals[c.Number] = t
+	for _, address := range append([]uint32{c.Broadcast}, c.Overhears...) {
+		if address != 0 {
+			s.listeners[address] = append(s.listeners[address], t)
+		}
 	}
 	return t
 }
@@ -198,6 +210,11 @@ func (t *BeidouTerminal) answer(x beidou.Sentence) (out []beidou.Sentence) {
 	}
 	c := t.card
 	asksAboutCard := (x.Name == "CCICA" && c.Generation == 2) || (x.Name == "CCICR" && c.Generation == 3)
+	if asksAboutCard && c.SelfCheck && !c.Missing {
+		beams, period := strings.Repeat("0,", 21), int(c.Period.Seconds())
+		fields := fmt.Sprintf("%d,036,%s%d,%d,%d,0,68.06,52,102706", c.Number, beams, period, c.Level, c.Bits)
+		out = append(out, beidou.NewSentence("BDZDX", strings.Split(fields, ",")...))
+	}
 	switch {
 	case t.card.Unheard > 0 && asksAboutCard:
 		t.card.Unheard--
@@ -206,13 +223,13 @@ func (t *BeidouTerminal) answer(x beidou.Sentence) (out []beidou.Sentence) {
 			return append(out, beidou.NewSentence("BDICI", "0000000", "00000000", "0000000", "0", "0", "0", "N", "0"))
 		}
 		n := fmt.Sprintf("%07d", c.Number)
-		return append(out, beidou.NewSentence("BDICI", n, "0"+n, "0000011", "6", strconv.Itoa(int(c.Period.Seconds())), strconv.Itoa(c.Level), "N", "0"))
+		return append(out, beidou.NewSentence("BDICI", n, "0"+n, fmt.Sprintf("%07d", c.Broadcast), "6", strconv.Itoa(int(c.Period.Seconds())), strconv.Itoa(c.Level), "N", "0"))
 	case x.Name == "CCICR" && (c.Generation == 3 || c.Both):
 		n := c.Number
 		if c.Missing || c.Generation != 3 {
 			n = 0
 		}
-		fields := fmt.Sprintf("%d,0,0,3,0,N,2,N,1,0,0,3,1,%d,%d,0,0,1,1,21,0,0,0", n, int(c.Period.Seconds()), c.Level)
+		fields := fmt.Sprintf("%d,%d,0,3,0,N,2,N,1,0,0,3,1,%d,%d,0,0,1,1,21,0,0,0", n, c.Broadcast, int(c.Period.Seconds()), c.Level)
 		return append(out, beidou.NewSentence("BDICP", strings.Split(fields, ",")...))
 	case x.Name == "CCRMO" && c.Generation == 2:
 		return append(out, beidou.NewSentence("BDBSI", "03", "05", "0", "0", "4", "0", "3", "0", "0", "0", "0", "0"))
@@ -250,7 +267,7 @@ func (t *BeidouTerminal) handleSendRequest(command string, dest []byte, coding s
 	case reason != reasonSent: // the card's own Refusal stands
 	case periodLeft > 0:
 		reason = reasonTooEarly
-	case err != nil, len(payload) == 0, bits > c.Bits, badHex:
+	case err != nil, len(payload) == 0, bits > c.Bits, badHex, slices.Contains(c.Forbidden, uint32(to)):
 		reason = reasonNoPermission
 	}
 	if reason == reasonSent {
@@ -299,7 +316,7 @@ func (s *BeidouSky) send(x BeidouSent, coding string) {
 		if x.Reason == reasonSent && !x.Lost && to != nil {
 			s.running.Go(func() {
 				time.Sleep(x.Delay)
-				to.receive(x.From, coding, x.Payload)
+				to.receive(x.From, x.To, coding, x.Payload)
 			})
 		}
 	}
@@ -309,7 +326,7 @@ func (s *BeidouSky) send(x BeidouSent, coding string) {
 func (s *BeidouSky) Wait() { s.running.Wait() }
 
 // receive passes a message to the host.
-func (t *BeidouTerminal) receive(from uint32, coding string, payload []byte) {
+func (t *BeidouTerminal) receive(from, to uint32, coding string, payload []byte) {
 	t.mu.Lock()
 	c := t.card
 	t.mu.Unlock()
@@ -322,7 +339,7 @@ func (t *BeidouTerminal) receive(from uint32, coding string, payload []byte) {
 		return
 	}
 	kind, _ := strconv.Atoi(coding)
-	fields := [][]byte{source, []byte(fmt.Sprintf("%07d", c.Number)), []byte("2"), []byte(time.Now().UTC().Format("150405")), []byte(strconv.Itoa(kind + 1)), []byte("0"), payload}
+	fields := [][]byte{source, []byte(fmt.Sprintf("%07d", to)), []byte("2"), []byte(time.Now().UTC().Format("150405")), []byte(strconv.Itoa(kind + 1)), []byte("0"), payload}
 	if c.FieldsFewer {
 		fields = append(fields[:5], payload)
 	}

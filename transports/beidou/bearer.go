@@ -18,7 +18,7 @@ import (
 type Peer struct {
 	Site fusion.Site // or fusion.Number.Terminal
 	Card Number
-	// Subordinate says that the card receives what ours sends to Config.Broadcast (下属用户).
+	// Subordinate says that the card receives what ours sends to its broadcast address (下属用户).
 	Subordinate bool
 }
 
@@ -93,7 +93,7 @@ func (t *Terminal) updateLinks(card Card) (added []*link) {
 		if t.links[p.Card] != nil || p.Card == card.Number {
 			continue
 		}
-		p.Subordinate = p.Subordinate && t.cfg.Broadcast != 0 && !t.noBroadcast
+		p.Subordinate = p.Subordinate && card.Broadcast != 0 && !t.noBroadcast
 		l := &link{terminal: t, peer: p, card: card, createdAt: t.cfg.Now(), Packets: transports.NewPackets(maxHeld)}
 		if t.links == nil {
 			t.links = make(map[Number]*link)
@@ -142,7 +142,7 @@ func (l *link) SendPacket(ctx context.Context, level fusion.Precedence, packet [
 // SendNet implements transports.NetLink.
 func (l *link) SendNet(ctx context.Context, level fusion.Precedence, packet []byte, toAll bool) error {
 	if toAll && l.peer.Subordinate {
-		return l.send(ctx, Message{To: l.terminal.cfg.Broadcast, Level: level, toAll: true}, packet)
+		return l.send(ctx, Message{To: l.card.Broadcast, Level: level, toAll: true}, packet)
 	}
 	return l.send(ctx, Message{To: l.peer.Card, Level: level, mayShare: l.peer.Subordinate}, packet)
 }

@@ -46,8 +46,8 @@ func startLinks(t *testing.T, device *peer.BeidouTerminal, cardClock func() time
 func TestContract(t *testing.T) {
 	contract.TestThin(t, func(t *testing.T) (transports.ThinLink, transports.ThinLink) {
 		sky := peer.NewBeidouSky(peer.BeidouSkyConfig{})
-		a := sky.Terminal(peer.BeidouCard{Number: 242286, Generation: 2, Period: time.Millisecond, Level: 3, Bits: 628})
-		b := sky.Terminal(peer.BeidouCard{Number: 4216930, Generation: 3, Period: time.Millisecond, Level: 3, Bits: 628})
+		a := sky.Terminal(peer.BeidouCard{Number: 242286, Generation: 2, Level: 3, Bits: 628})
+		b := sky.Terminal(peer.BeidouCard{Number: 4216930, Generation: 3, Level: 2, Bits: 1835})
 		atA, _ := startLink(t, a, beidou.Peer{Site: 2, Card: 4216930}, time.Time{})
 		atB, _ := startLink(t, b, beidou.Peer{Site: 1, Card: 242286}, time.Time{})
 		return atA, atB

@@ -24,7 +24,7 @@ func (s *session) share(q *queued, card Card) (to Number, payload []byte) {
 	for _, i := range others {
 		q.along = append(q.along, waiting[i])
 	}
-	return s.cfg.Broadcast, joined
+	return card.Broadcast, joined
 }
 
 // hear gives a link its packets from a message.
@@ -36,7 +36,7 @@ func (l *link) hear(payload []byte) {
 
 // stopBroadcasts makes new links without broadcasts, after the system has refused one. The caller holds mu.
 func (s *session) stopBroadcasts() {
-	s.log.Warn("the Beidou card may not broadcast, so each card gets its own messages", "address", s.cfg.Broadcast)
+	s.log.Warn("the Beidou card may not broadcast, so each card gets its own messages", "address", s.lastAttempt.to)
 	s.noBroadcast = true
 	for x := range s.outbox.All() {
 		x.mayShare = false

@@ -28,16 +28,16 @@ func TestGoldenSentencesAreRead(t *testing.T) {
 		"$CCICA,0,00*7B":    nil,
 		"$CCRMO,BSI,2,0*26": nil,
 		"$CCICR,0,00*68":    nil,
-		"$BDICI,0242286,00242286,0000011,6,60,3,N,0*38":                              Card{Number: 242286, Generation: 2, Period: time.Minute, Level: 3, Bits: 628},
+		"$BDICI,0242286,00242286,0000011,6,60,3,N,0*38":                              Card{Number: 242286, Generation: 2, Period: time.Minute, Level: 3, Bits: 628, Broadcast: 11},
 		"$BDICI,0000000,00000000,0000000,0,0,0,N,0*0B":                               Card{Generation: 2, Period: time.Minute},
-		"$BDICI,4207733,0,0,3,60,2,N,22*3A":                                          Card{Number: 4207733, Generation: 2, Period: time.Minute, Level: 2, Bits: 408},
+		"$BDICI,4207733,0,0,3,60,2,N,22*3A":                                          Card{Number: 4207733, Generation: 2, Period: time.Minute, Level: 2, Bits: 408, Guessed: true},
 		"$BDFKI,000000,TCQ,Y,5,0*74":                                                 Feedback{Command: "TCQ"},
 		"$BDFKI,TXA,Y,Y,0,0000*13":                                                   Feedback{Command: "TXA"},
 		"$BDFKI,TXA,N,Y,4*2C":                                                        Feedback{Command: "TXA", Reason: NoSignal},
 		"$BDFKI,DWA,N,Y,0,0058*16":                                                   Feedback{Command: "DWA", Reason: PeriodNotOver, Wait: 58 * time.Second},
-		"$BDICP,4216930,0,0,3,0,N,2,N,1,0,0,3,1,60,2,0,0,1,1,21,0,0,0*4E":            Card{Number: 4216930, Generation: 3, Period: time.Minute, Level: 2, Bits: 1596},
-		"$BDICP,15240507,2032472,1,3,0,N,1,Y,1,0,0,3,1,1,5,1,1,2,2,500,100,10,10*65": Card{Number: 15240507, Generation: 3, Period: time.Second, Level: 5, Bits: 14000},
-		"$BDTCI,4204986,4204990,2,142204,2,0,3A642B500000000000000A01F35B41EC036542EE74F5*40": Received{From: 4204986, Coding: Code,
+		"$BDICP,4216930,0,0,3,0,N,2,N,1,0,0,3,1,60,2,0,0,1,1,21,0,0,0*4E":            Card{Number: 4216930, Generation: 3, Period: time.Minute, Level: 2, Bits: 1835},
+		"$BDICP,15240507,2032472,1,3,0,N,1,Y,1,0,0,3,1,1,5,1,1,2,2,500,100,10,10*65": Card{Number: 15240507, Generation: 3, Period: time.Second, Level: 5, Bits: 14000, Broadcast: 2032472},
+		"$BDTCI,4204986,4204990,2,142204,2,0,3A642B500000000000000A01F35B41EC036542EE74F5*40": Received{From: 4204986, To: 4204990, Coding: Code,
 			Payload: []byte("\x3A\x64\x2B\x50\x00\x00\x00\x00\x00\x00\x0A\x01\xF3\x5B\x41\xEC\x03\x65\x42\xEE\x74\xF5")},
 		"$BDTXR,1,4207733,1,2337,90000000000065C1FAF4B2E2CAD4*3F":                  Received{From: 4207733, Coding: Code, Payload: []byte("\x90\x00\x00\x00\x00\x00\x65\xC1\xFA\xF4\xB2\xE2\xCA\xD4")},
 		"$BDPWI,023628.00,00,04,2,51,44,0,4,50,43,0,11,43,36,0,16,51,44,0*42":      Beams{{2, 51}, {4, 50}, {11, 43}, {16, 51}},
@@ -70,9 +70,9 @@ func TestTextFollowsAForeignHeader(t *testing.T) {
 }
 
 func TestBDS3MessageSizeFollowsTheLevel(t *testing.T) {
-	for level, characters := range map[int]int{1: 43, 2: 114, 3: 323, 4: 498, 5: 1000} {
+	for level, octets := range map[int]int{0: 1750, 1: 75, 2: 229, 3: 450, 4: 871, 5: 1750} {
 		got, err := Read(NewSentence("BDICP", "4216930", "0", "0", "3", "0", "N", "2", "N", "1", "0", "0", "3", "1", "60", fmt.Sprint(level), "0"))
-		if c, ok := got.(Card); err != nil || !ok || c.Octets(Chinese) != 2*characters {
+		if c, ok := got.(Card); err != nil || !ok || c.Octets(Code) != octets {
 			t.Errorf("level %d: %+v, %v", level, got, err)
 		}
 	}
@@ -168,6 +168,7 @@ func FuzzRead(f *testing.F) {
 		"$BDFKI,000000,TCQ,Y,5,0*74\r\n", "$BDWAA,0,,0312194,072236.37,3802.69000,N,11426.16000,E,61,M*05\r\n"} {
 		f.Add([]byte(s), "")
 	}
+	f.Add([]byte("BDZDX,4207733,036,"+strings.Repeat("0,", 21)+"60,2,1835,0,68.06,52,102706"), "x")
 	f.Add([]byte("BDTXR,1,7,2,,A4B2"), "x")
 	f.Fuzz(func(t *testing.T, b []byte, addChecksum string) {
 		if addChecksum != "" { // a sentence with a valid checksum

@@ -20,6 +20,17 @@ const (
 	Compressed                   // by the terminal, with its maker's own method
 )
 
+// bits returns the size on air of a payload. Card.Octets is its inverse.
+func (c Coding) bits(octets int) int {
+	switch c {
+	case Mixed:
+		return (octets + 1) * 8
+	case Chinese:
+		return octets * 7
+	}
+	return octets * 8
+}
+
 // layout holds the positions of a sentence's fields, counted from 0, or absent. Makers differ in the number
 // of fields, which therefore identifies the layout. The payload comes last and may contain commas, so it
 // takes all remaining fields.
@@ -49,23 +60,28 @@ var messageLayouts = []layout{
 
 // cardLayouts holds the layouts of card information.
 var cardLayouts = []struct {
-	name                             string
-	fields                           int
-	number, period, level, encrypted int // field positions
-	generation                       Generation
+	name                                        string
+	fields                                      int
+	number, broadcast, period, level, encrypted int // field positions
+	generation                                  Generation
 }{
-	{"BDICI", 8, 0, 4, 5, 6, 2},
-	{"BDICP", 15, 0, 13, 14, 5, 3},
+	{"BDICI", 8, 0, 2, 4, 5, 6, 2},
+	{"BDICP", 15, 0, 1, 13, 14, 5, 3},
 }
 
 // These tables give a message's size in bits, indexed by the card's level. BDS-2 has other values for
-// encrypted cards. The levels of BDS-3 hold about 43, 114, 323, 498 and 1000 Chinese characters of 14 bits;
-// its level 0 is the same as level 5.
+// encrypted cards. Level 0 of BDS-3 is the same as level 5. DESIGN.md says where the figures come from.
 var (
 	capacity2       = []int{1: 110, 2: 408, 3: 628, 4: 848}
 	capacity2Cipher = []int{1: 140, 2: 360, 3: 580, 4: 1680}
-	capacity3       = []int{0: 14000, 1: 43 * 14, 2: 114 * 14, 3: 323 * 14, 4: 498 * 14, 5: 14000}
+	capacity3       = []int{0: 14000, 1: 602, 2: 1835, 3: 3600, 4: 6972, 5: 14000}
 )
+
+// ordinaryLevel2 is the level of a usual card of BDS-2. Its size is also used for a level that we don't know.
+const ordinaryLevel2 = 3
+
+// maxBits is the size of the largest message of any card.
+const maxBits = 14000
 
 // Reason says why a terminal didn't send.
 type Reason uint8

@@ -20,6 +20,10 @@ func (s *session) handleReport(x any) {
 	switch x := x.(type) {
 	case Card:
 		s.handleCard(now, x)
+	case selfCheck:
+		s.selfCheck = x
+		s.status.Card = s.usableCard()
+		s.signalChange()
 	case Beams:
 		s.status.Beams = x
 	case Feedback:
@@ -49,9 +53,6 @@ func (s *session) handleReport(x any) {
 // handleCard handles a report about the card. The caller holds mu.
 func (s *session) handleCard(now time.Time, c Card) {
 	hasCard := c.Number != 0
-	if s.cfg.Bits > 0 && hasCard { // the configured message size overrides the card's
-		c.Bits = s.cfg.Bits
-	}
 	// The card is queried in both generations, BDS-2 and BDS-3, but answers only in its own. So a "no card"
 	// from the other generation doesn't replace a known card. If both say "no card", the report of BDS-3 is
 	// kept.
@@ -60,13 +61,21 @@ func (s *session) handleCard(now time.Time, c Card) {
 	if !hasCard && c.Generation != current.Generation && keepCurrent {
 		return
 	}
+	if hasCard && c.Number == current.Number && c.Generation < current.Generation {
+		return // the older sentence misstates the level of a card of BDS-3
+	}
+	if hasCard && c.Number != s.sizes.card {
+		s.sizes = newSizeFinder(c.Number)
+	}
 	if c.Number != s.status.Card.Number {
 		s.cfg.Cards.release(s.Terminal)
 	}
 	was := s.status.Condition
+	s.reported = c
+	c = s.usableCard()
 	s.status.Card = c
 	switch {
-	case !hasCard || c.Bits == 0:
+	case !hasCard:
 		s.setCondition(Cardless)
 	case !s.cfg.Cards.claim(c.Number, s.Terminal): // another terminal has this card number
 		s.setCondition(Doubled)
@@ -84,8 +93,15 @@ func (s *session) handleCard(now time.Time, c Card) {
 
 // handleMessage handles a message. The caller holds mu.
 func (s *session) handleMessage(now time.Time, m Received) {
+	_, isPeer := s.peer(m.From)
+	if s.isForAnotherCard(m) {
+		s.status.Overheard++
+		if c := contentOf(m.Payload); !isPeer && (c.isSOS || help.MayBe(c.text)) { // its recipient may be cut off
+			s.passOn(now, m.From, c)
+		}
+		return
+	}
 	s.status.Received++
-	isPeer := slices.ContainsFunc(s.cfg.Peers, func(p Peer) bool { return p.Card == m.From })
 	switch l := s.links[m.From]; {
 	case m.Coding == Code && l != nil: // the binary coding of packets
 		l.hear(m.Payload)
@@ -100,6 +116,26 @@ func (s *session) handleMessage(now time.Time, m Received) {
 			s.status.Strange++
 		}
 	}
+}
+
+// isForAnotherCard finds the messages that a command terminal overhears. The caller holds mu.
+func (s *session) isForAnotherCard(m Received) bool {
+	ours := []Number{0, s.reported.Number, s.reported.Broadcast, s.cfg.Broadcast}
+	if s.reported.Number == 0 || slices.Contains(ours, m.To) {
+		return false
+	}
+	// A command card's packet may go to a broadcast address that our card doesn't report.
+	sender, fromPeer := s.peer(m.From)
+	_, toPeer := s.peer(m.To)
+	mayBeBroadcast := m.Coding == Code && fromPeer && !sender.Subordinate && !toPeer
+	return !mayBeBroadcast
+}
+
+func (t *Terminal) peer(card Number) (p Peer, listed bool) {
+	if i := slices.IndexFunc(t.cfg.Peers, func(p Peer) bool { return p.Card == card }); i >= 0 {
+		return t.cfg.Peers[i], true
+	}
+	return p, false
 }
 
 // passOn reports what a person has sent. The caller holds mu.
@@ -129,6 +165,8 @@ func (s *session) handleSent(q *queued, card Card) {
 	if q == nil {
 		return
 	}
+	s.sizes.sent(s.lastAttempt)
+	s.signalChange() // a text may have found a smaller size
 	for _, x := range q.along {
 		s.complete(x, nil)
 	}
@@ -165,11 +203,14 @@ func (s *session) handleFeedback(f Feedback) {
 			wait = time.Second
 		}
 	case NoPermission:
-		if q.toAll || len(q.along) > 0 {
+		wait = 0
+		if s.trySmaller(q) {
+			break
+		}
+		if s.lastAttempt.to == card.Broadcast {
 			s.stopBroadcasts()
 		}
 		s.complete(q, ErrForbidden)
-		wait = 0
 	case NoCard:
 		s.setCondition(Cardless)
 		s.nextCardQuery = s.cfg.Now()
@@ -184,6 +225,9 @@ func (s *session) handleFeedback(f Feedback) {
 	// repeated after the others of its level in case it wasn't.
 	default:
 		s.status.Unsent++
+		if answered := f.Command != ""; answered && s.status.Unsent >= unsentIsFault {
+			s.trySmaller(q) // BDS-2 has no reason for a message that is too large
+		}
 		s.recordSend(card)
 		if s.outbox.Remove(q) {
 			s.outbox.add(q)

@@ -30,6 +30,14 @@ type Card struct {
 	Period     time.Duration // shortest time between two messages
 	Level      int           // class of the card, which decides Bits
 	Bits       int           // size of a message on air
+	Guessed    bool          // the level doesn't tell the size for certain, so Bits is a cautious value
+	Broadcast  Number        // its broadcast address (通播地址); 0: none
+}
+
+// selfCheck is the size of a card's messages, which some terminals state in their $BDZDX.
+type selfCheck struct {
+	Card Number
+	Bits int
 }
 
 // Octets returns how many octets fit one message in a coding.
@@ -46,6 +54,7 @@ func (c Card) Octets(coding Coding) int {
 // Received is a message from another card.
 type Received struct {
 	From    Number
+	To      Number // 0 if the sentence doesn't say
 	Coding  Coding
 	Payload []byte // octets; with an odd number of digits the last one has an empty lower half
 }
@@ -80,6 +89,8 @@ func Read(s Sentence) (any, error) {
 	switch s.Name {
 	case "BDICI", "BDICP":
 		return readCard(s)
+	case "BDZDX":
+		return readSelfCheck(s)
 	case "BDTXR", "BDTCI":
 		return readMessage(s)
 	case "BDFKI":
@@ -129,19 +140,39 @@ func readCard(s Sentence) (any, error) {
 		}
 		c := Card{Number: number, Generation: l.generation, Period: time.Duration(period) * time.Second, Level: level}
 		c.Period = cmp.Or(c.Period, defaultPeriod)
-		table := capacity3
-		if l.generation == 2 {
-			table = capacity2
-			if string(s.Fields[l.encrypted]) == "E" {
-				table = capacity2Cipher
-			}
-		}
-		if c.Number != 0 && c.Level < len(table) {
-			c.Bits = table[c.Level]
+		if c.Number != 0 {
+			c.Bits, c.Guessed = sizeOfLevel(l.generation, level, string(s.Fields[l.encrypted]) == "E")
+			c.Broadcast, _ = s.card(l.broadcast) // the card works without it
 		}
 		return c, nil
 	}
 	return nil, fmt.Errorf("%w: %s has %d fields", ErrField, s.Name, len(s.Fields))
+}
+
+func sizeOfLevel(g Generation, level int, encrypted bool) (bits int, guessed bool) {
+	table := capacity3
+	switch {
+	case g == 2 && encrypted:
+		table = capacity2Cipher
+	case g == 2:
+		// Some terminals report a card of BDS-3 in the sentence of BDS-2, and its level is then on the other scale.
+		table, guessed = capacity2, level != ordinaryLevel2
+	}
+	if level >= len(table) || table[level] == 0 {
+		return capacity2[ordinaryLevel2], true
+	}
+	return table[level], guessed
+}
+
+// readSelfCheck reads $BDZDX: the card, the battery, 21 beams, the period, the level and the size in bits.
+func readSelfCheck(s Sentence) (any, error) {
+	const bitsField = 25
+	card, err := s.card(0)
+	bits, bitsErr := s.number(bitsField, maxBits)
+	if err := errors.Join(err, bitsErr); err != nil || bits == 0 {
+		return nil, err
+	}
+	return selfCheck{card, bits}, nil
 }
 
 // readFeedback reads $BDFKI. In BDS-3 its fields are time, command, success, reason and the seconds to wait.

@@ -32,6 +32,9 @@ func readMessage(s Sentence) (any, error) {
 			return nil, err
 		}
 		m := Received{From: from, Coding: l.codings[coding]}
+		if l.to != absent {
+			m.To, _ = s.card(l.to) // a message with an unreadable recipient counts as ours
+		}
 		m.Payload = payload(m.Coding, bytes.Join(s.Fields[l.payload:], []byte{','}))
 		return m, nil
 	}

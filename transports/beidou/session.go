@@ -35,8 +35,9 @@ type session struct {
 	nextCardQuery    time.Time
 	inFlightCard     Card      // the card that is sending inFlight
 	feedbackDeadline time.Time // for inFlight
-	refusedAsEarly   *queued   // refused because the period wasn't over; the terminal may still send it
-	deferred         []func()  // actions that run does without the lock: writing and callbacks
+	lastAttempt      attempt
+	refusedAsEarly   *queued  // refused because the period wasn't over; the terminal may still send it
+	deferred         []func() // actions that run does without the lock: writing and callbacks
 	portErr          error
 }
 
@@ -189,7 +190,7 @@ func (s *session) askCard(now time.Time) {
 	if generation != 3 || !known {
 		s.deferWrite(NewSentence("CCICA", "0", "00")) // BDS-2: query the card
 	}
-	if generation != 2 || !known {
+	if generation != 2 || !known || s.reported.Guessed { // the card may be one of BDS-3
 		s.deferWrite(NewSentence("CCICR", "0", "00")) // BDS-3: query the card
 	}
 	if generation == 2 {
@@ -218,7 +219,7 @@ func (s *session) send(now time.Time) {
 	if q.envelope != nil { // only now: an app may take two parts with the same time for one
 		payload = q.envelope.wrap(payload, now)
 	}
-	s.deferWrite(s.cfg.Dialect.request(card.Generation, to, s.codingOf(q), payload))
+	s.request(card, to, s.codingOf(q), payload)
 }
 
 // recordSend records that the card sends now.

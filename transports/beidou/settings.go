@@ -16,7 +16,7 @@ import (
 // Settings are a terminal in the configuration file.
 type Settings struct {
 	serial.Device `yaml:",inline"`
-	Bits          int                `yaml:"bits"`         // size of a message; 0: as the card's level says
+	Bits          int                `yaml:"bits"`         // size of a message; 0: as the terminal reports
 	Frequency     int                `yaml:"frequency"`    // number of the BDS-3 uplink frequency; 0: the default
 	PayloadLast   bool               `yaml:"payload_last"` // see Dialect.PayloadLast
 	Coding        string             `yaml:"coding"`       // of texts without an envelope: a key of textCodings
@@ -45,9 +45,6 @@ func (p peerSettings) site() fusion.Site { return cmp.Or(p.Site, p.Unit.Terminal
 func (s Settings) Check(here fusion.Site, cards map[Number]fusion.Site) (err error) {
 	listed := map[Number]bool{0: true, s.Broadcast: true}
 	for _, p := range s.Peers {
-		if p.Subordinate && s.Broadcast == 0 {
-			err = errors.Join(err, fmt.Errorf("peer with card %s: subordinate needs the address in broadcast", p.Card))
-		}
 		// A peer needs a unique card, and either a unit or another valid site, but not both.
 		uniqueCard := !listed[p.Card] && cmp.Or(cards[p.Card], p.site()) == p.site()
 		hasSite, hasUnit := p.Site != 0, p.Unit != 0
@@ -57,7 +54,7 @@ func (s Settings) Check(here fusion.Site, cards map[Number]fusion.Site) (err err
 		}
 		cards[p.Card], listed[p.Card] = p.site(), true
 	}
-	if s.Bits < 0 || s.Bits > 14000 || s.Frequency < 0 || s.Frequency > 5 {
+	if s.Bits < 0 || s.Bits > maxBits || s.Frequency < 0 || s.Frequency > 5 {
 		err = errors.Join(err, errors.New("bits are up to 14000, frequency 1 to 5"))
 	}
 	if textCodings[s.Coding] == 0 {

@@ -3,6 +3,7 @@ package beidou
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/guantong-net/guantong/transports"
@@ -33,7 +34,8 @@ func (t *Terminal) State() transports.GatewayState {
 	s := t.Status()
 	out := transports.GatewayState{
 		Name: s.Name, Kind: Name, Port: t.cfg.Port, Up: s.Condition == Ready, Since: s.Since, Bars: unknownBars,
-		Bad: map[string]uint64{"sentences": s.Bad, "strange_cards": s.Strange, "refused": s.Refused},
+		Bad: map[string]uint64{"sentences": s.Bad, "strange_cards": s.Strange, "refused": s.Refused,
+			"for_other_cards": s.Overheard},
 	}
 	if s.Card.Number != 0 {
 		out.Device = fmt.Sprintf("BDS-%d", s.Card.Generation)
@@ -73,11 +75,25 @@ func (t *Terminal) State() transports.GatewayState {
 	case Held:
 		out.Fault, out.Why = heldFaults[s.Why].fault, heldFaults[s.Why].why
 	case Ready:
-		if s.Unsent >= unsentIsFault {
-			out.Fault = transports.FaultNotSent
-		}
+		out.Fault, out.Why = t.faultWhileReady(s)
 	}
 	return out
+}
+
+func (t *Terminal) faultWhileReady(s Status) (fault, why string) {
+	switch {
+	case s.Unsent >= unsentIsFault:
+		return transports.FaultNotSent, ""
+	case s.Card.Guessed && s.Card.Generation == 2:
+		return transports.FaultMisconfigured,
+			"the card's level is unknown in the sentences of BDS-2: switch the terminal to those of BDS-3, or set bits"
+	case s.Card.Guessed:
+		return transports.FaultMisconfigured, "the card's level is unknown: set bits"
+	case s.Card.Broadcast == 0 && slices.ContainsFunc(t.cfg.Peers, func(p Peer) bool { return p.Subordinate }):
+		return transports.FaultMisconfigured,
+			"the card reports no broadcast address: set broadcast, or remove subordinate"
+	}
+	return "", ""
 }
 
 // Run implements transports.Gateway.

@@ -21,14 +21,15 @@ type Config struct {
 	// the port must end a pending Read.
 	Open    func(ctx context.Context) (io.ReadWriteCloser, error)
 	Dialect Dialect
-	Bits    int    // size of a message, if it differs from that of the card's level; 0: the level's
+	Bits    int    // size of a message, if it differs from what the terminal reports; 0: as reported
 	Cards   *Cards // shared by all terminals of the machine
 	Now     func() time.Time
 	Log     *slog.Logger
 	// Peers are the cards of our other sites and field terminals. Their messages in the coding Code are
 	// packets of the relay, and Bearer makes links to them.
 	Peers []Peer
-	// Broadcast is the address at which a command card reaches all its subordinate cards (通播); 0: none.
+	// Broadcast is the address at which a command card reaches all its subordinate cards (通播);
+	// 0: the one that the card reports.
 	Broadcast Number
 	// Clear says that the station's licence forbids encryption.
 	Clear bool
@@ -79,6 +80,7 @@ type Status struct {
 	Unsent    int       // attempts since the last sent message that have failed without a reason
 	Bad       uint64    // lines without a valid sentence
 	Strange   uint64    // messages in the coding Code from cards that are neither peers nor handsets
+	Overheard uint64    // messages for other cards
 	Heard     time.Time // when the terminal last said anything
 	Since     time.Time // since when it has been ready, or not
 	Fault     string
@@ -93,6 +95,9 @@ type Terminal struct {
 
 	mu          sync.Mutex
 	status      Status
+	reported    Card // as the terminal reports it; see usableCard
+	selfCheck   selfCheck
+	sizes       sizeFinder
 	outbox      waiting
 	inFlight    *queued // the message whose first part the terminal has, without an answer yet
 	stopped     bool
@@ -201,7 +206,7 @@ func (t *Terminal) markUnplugged(ctx context.Context, err error) {
 	was := t.status.Condition
 	t.setCondition(Unplugged)
 	t.status.Card, t.status.Beams, t.status.Fault = Card{}, nil, ""
-	t.inFlight = nil
+	t.reported, t.inFlight = Card{}, nil
 	t.signalChange()
 	if err != nil && ctx.Err() == nil {
 		t.status.Fault = err.Error()

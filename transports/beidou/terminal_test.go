@@ -263,7 +263,7 @@ func TestLateMessageOfTheTerminalIsNotRepeated(t *testing.T) {
 	for _, keeps := range []bool{true, false} {
 		bubble.Test(t, func(t *testing.T) {
 			sky := peer.NewBeidouSky(peer.BeidouSkyConfig{})
-			device := sky.Terminal(peer.BeidouCard{Number: 4216930, Generation: 3, Period: time.Minute, Slower: 10 * time.Second, Keeps: keeps, Level: 3, Bits: 4522})
+			device := sky.Terminal(peer.BeidouCard{Number: 4216930, Generation: 3, Period: time.Minute, Slower: 10 * time.Second, Keeps: keeps, Level: 3, Bits: 3600})
 			s := newStation(t, device, beidou.NewCards("", boot(time.Now()), time.Now))
 			defer s.stop()
 			for _, text := range []string{"一", "二", "三", "四"} {

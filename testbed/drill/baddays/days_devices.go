@@ -8,7 +8,7 @@ import (
 
 // addModem connects a Beidou terminal.
 func (m *machine) addModem() *peer.BeidouTerminal {
-	card := peer.BeidouCard{Number: 4200001, Generation: 3, Period: time.Minute, Level: 2, Bits: 1835}
+	card := peer.OrdinaryBeidouCard(4200001)
 	terminal, port := peer.NewBeidouSky(peer.BeidouSkyConfig{}).Terminal(card), ""
 	m.do(func() (err error) {
 		port, err = terminal.ServePTY(m.Life)
