@@ -31,6 +31,6 @@ func TestNetWorksOverDATAC3OnAPoorChannel(t *testing.T) {
 	}
 	bubble.Test(t, func(t *testing.T) {
 		reportAndBroadcast(t, startNet(t, hf.ChannelConfig{Stations: 4, Rate: 1_000_000,
-			Keying: 3600 * time.Millisecond, Waveform: throughTheSky}))
+			Keying: 3600 * time.Millisecond, Room: hf.MercuryRoom, Waveform: throughTheSky}))
 	})
 }

@@ -96,6 +96,13 @@ func (g *gate) preempt() {
 	}
 }
 
+// hasRival reports whether somebody waits who is at least as urgent as the present user.
+func (g *gate) hasRival() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return len(g.waiting) > 0 && !g.level.Above(g.waiting[0].level)
+}
+
 // leave passes the transmitter to the next sender.
 func (g *gate) leave() {
 	g.mu.Lock()

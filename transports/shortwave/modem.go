@@ -21,7 +21,10 @@ import (
 
 // Limits for a modem that repeats lost data itself.
 const (
-	callLimit      = 2 * time.Minute // for a requested link
+	// The modem ends a call itself. Mercury calls for 5 minutes, and may wait up to 10 for a busy station.
+	callLimit      = 11 * time.Minute
+	callShare      = 2 * time.Minute // after this a call yields to an equally urgent packet for another station
+	hangUpLimit    = 2 * time.Minute
 	firstBackoff   = 15 * time.Second
 	callAttemptGap = 15 * time.Second // between two attempts of a call, with some reserve
 	maxBackoff     = 5 * time.Minute  // longest pause after unanswered calls
@@ -60,7 +63,7 @@ type modem struct {
 	unsent         int      // octets that the modem has yet to send
 	lastTraffic    time.Time
 	changed        chan struct{} // closed when any of these fields has changed
-	answerCount    int           // number of OK and WRONG answers
+	answer         string        // to the last command of ask
 	gone           bool          // the modem is gone
 	backoffs       map[callSign]backoff
 	urgentBackoffs map[callSign]backoff // for flash and above, so that less urgent calls don't delay them
@@ -80,11 +83,13 @@ func (r *Radio) useModem(ctx context.Context, p serial.Port) error {
 	running.Go(func() { failed <- m.readReports() })
 	running.Go(func() { failed <- m.readData() })
 	running.Go(func() { m.hangUpWhenIdle(ctx) })
-	if err := m.setUp(ctx); err != nil {
-		failed <- err
-	} else {
+	running.Go(func() {
+		if err := m.setUp(ctx); err != nil {
+			failed <- err
+			return
+		}
 		m.stations.offerLinks(ctx, r, m.transmit)
-	}
+	})
 	select {
 	case err = <-failed:
 	case <-ctx.Done():
@@ -99,17 +104,6 @@ func (r *Radio) useModem(ctx context.Context, p serial.Port) error {
 	running.Wait()
 	m.stations.runs.Wait()
 	return err
-}
-
-// setUp selects peer-to-peer sessions, or VARA would take the other stations for Winlink mail servers. Other
-// modems refuse that command. Their refusal has to be read now, or it would look like the answer to the first
-// call.
-func (m *modem) setUp(ctx context.Context) error {
-	if err := m.sendCommand("P2P SESSION"); err != nil {
-		return err
-	}
-	m.wait(ctx, answerWithin, func() bool { return m.answerCount > 0 })
-	return errors.Join(m.sendCommand("MYCALL "+m.radio.cfg.Call), m.sendCommand("LISTEN ON"))
 }
 
 func (m *modem) sendCommand(command string) error {
@@ -131,8 +125,14 @@ func (m *modem) updateState(f func()) {
 // readReports handles the modem's answers and reports.
 func (m *modem) readReports() error {
 	r := bufio.NewReaderSize(m.commands, maxCommandLine)
+	watchdog := m.startWatchdog()
+	defer watchdog.stop()
 	for {
 		line, err := r.ReadSlice('\r')
+		if watchdog.fired.Load() {
+			return errHung
+		}
+		watchdog.feed()
 		if errors.Is(err, bufio.ErrBufferFull) {
 			continue // skip the start of an overlong line
 		}
@@ -152,10 +152,10 @@ func (m *modem) readReports() error {
 		case "BUSY": // whether the modem hears a signal on the frequency
 			m.radio.air.busy(len(words) > 1 && words[1] == "ON")
 		case "OK":
-			m.updateState(func() { m.answerCount++ })
+			m.updateState(func() { m.answer = "OK" })
 		case "WRONG":
 			m.handleRefusal()
-			m.updateState(func() { m.answerCount++ })
+			m.updateState(func() { m.answer = "WRONG" })
 		case "BUFFER":
 			if n, err := strconv.Atoi(strings.Join(words[1:], "")); err == nil {
 				m.updateState(func() { m.unsent = n })
@@ -296,7 +296,7 @@ func (m *modem) ensureLinked(ctx context.Context, to *link, level fusion.Precede
 		if err := m.sendCommand("DISCONNECT"); err != nil {
 			return err
 		}
-		m.wait(ctx, callLimit, func() bool { return m.linkedWith == callSign{} })
+		m.wait(ctx, hangUpLimit, func() bool { return m.linkedWith == callSign{} })
 	}
 	// From here on a more urgent sender may cancel ctx. Earlier it would gain nothing, since it too would
 	// have to wait for the old link to close.
@@ -324,12 +324,7 @@ func (m *modem) ensureLinked(ctx context.Context, to *link, level fusion.Precede
 	if err := m.sendCommand("CONNECT " + m.radio.cfg.Call + " " + to.station.Call); err != nil {
 		return err
 	}
-	connected := false
-	m.wait(ctx, callLimit, func() bool {
-		connected = m.linkedWith == to.call
-		return connected || !m.calling
-	})
-	if connected {
+	if m.awaitAnswer(ctx, to) {
 		return nil
 	}
 	if !errors.Is(context.Cause(ctx), errPreempted) { // a preempted call doesn't show that the station is absent
@@ -337,6 +332,23 @@ func (m *modem) ensureLinked(ctx context.Context, to *link, level fusion.Precede
 	}
 	m.abort()
 	return transports.ErrNotSent
+}
+
+// awaitAnswer lets a call run to its end, since the modem makes its most robust attempts late. It gives up
+// earlier only for speech, or for packets to other stations.
+func (m *modem) awaitAnswer(ctx context.Context, to *link) (connected bool) {
+	const checkEvery = time.Second
+	isOver := func() bool {
+		connected = m.linkedWith == to.call
+		return connected || !m.calling || m.gone
+	}
+	for began := time.Now(); !m.wait(ctx, checkEvery, isOver) && ctx.Err() == nil; {
+		lasted := time.Since(began)
+		if lasted >= callLimit || m.radio.air.linkMustYield() || lasted >= callShare && m.radio.gate.hasRival() {
+			return false
+		}
+	}
+	return connected
 }
 
 // noteUnanswered lengthens the pause before the station is called again.

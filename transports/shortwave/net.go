@@ -2,6 +2,7 @@ package shortwave
 
 import (
 	"cmp"
+	"errors"
 	"math/rand/v2"
 	"sync"
 	"time"
@@ -13,8 +14,6 @@ import (
 const (
 	// netCall is the AX.25 destination of the net's frames. Earlier releases take them for another station's.
 	netCall = "GTNET-1"
-	// defaultNetFrame lets a whole frame fit the 126 octets of codec2's DATAC3.
-	defaultNetFrame = 126 - headSize
 )
 
 // stationNet runs package turns on a KISS modem. It outlasts the sessions with the modem.
@@ -32,7 +31,8 @@ type stationNet struct {
 
 func (c callSign) address() turns.Address { return turns.AddressOf(c[:]) }
 
-func newStationNet(r *Radio, frame int) *stationNet {
+func newStationNet(r *Radio) *stationNet {
+	frame := r.cfg.Packet
 	n := &stationNet{radio: r, packet: frame - turns.Overhead, members: map[turns.Address]Station{},
 		changed: make(chan struct{}, 1), taken: map[*turns.Packet]chan struct{}{}}
 	n.destination, _ = parseCall(netCall)
@@ -67,6 +67,10 @@ func (n *stationNet) hear(from callSign, l *link, frame []byte) {
 	packets, err := n.station.Hear(time.Now(), sender, frame)
 	n.mu.Unlock()
 	n.wake()
+	if errors.Is(err, turns.ErrCut) && sender != turns.All && len(frame) >= minPacket {
+		n.radio.noteCutFrame(l.station, len(frame))
+		return
+	}
 	if err != nil || sender == turns.All {
 		n.radio.counters.Strange.Add(1)
 		return

@@ -40,7 +40,7 @@ func reportAndBroadcast(t *testing.T, n radioNet) {
 func TestHiddenStationsShareTheFrequency(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		reportAndBroadcast(t, startNet(t, hf.ChannelConfig{Stations: 7, Rate: 300, Waveform: func(f []byte) []byte {
-			if len(f) > 126 {
+			if len(f) > hf.MercuryRoom {
 				t.Errorf("a frame has %d octets", len(f))
 			}
 			return f
@@ -62,7 +62,7 @@ func TestPlainPacketsStayApartFromTheNet(t *testing.T) {
 		if time.Sleep(time.Hour); n.Traffic().Packets != 3 {
 			t.Errorf("want a shared frame, its receipt and the plain packet: %+v", n.Traffic())
 		}
-		if p := n.links[0][1].Profile(); p.Device == "" || !p.Broadcast || p.Frame != 132 {
+		if p := n.links[0][1].Profile(); p.Device == "" || !p.Broadcast || p.Frame != 107 {
 			t.Errorf("%+v", p)
 		}
 	})

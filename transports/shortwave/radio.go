@@ -41,7 +41,7 @@ type Config struct {
 	Rate     int64             // bit/s on the air
 	Delay    time.Duration     // until a packet (KISS) or its answer (ARQ) is complete; 0: 1 s (KISS), 4 s (ARQ)
 	Keying   time.Duration     // time that the transmitter needs before each packet; 0: 300 ms
-	Packet   int               // largest packet in octets; 0: 132, and 110 for frames of the net
+	Packet   int               // largest packet in octets; 0: 107 (KISS), 132 (ARQ)
 	Lowest   fusion.Precedence // the least urgent level that is sent
 	Clear    bool              // the station's licence forbids encryption
 	// Guard returns the command of a process that releases the transmitter through the rigctld at address if
@@ -87,17 +87,37 @@ func (c Config) Check() error {
 }
 
 const (
-	minPacket     = 32
-	defaultPacket = 132 // four frames of package compact/link, each after its length
-	maxPacket     = 256 // octets that fit an AX.25 frame
-	frameOverhead = 6   // two marks, a checksum and some escaped octets
+	minPacket        = 32
+	defaultARQPacket = 132 // four frames of package compact/link, each after its length
+	maxPacket        = 256 // octets that fit an AX.25 frame
+	frameOverhead    = 6   // two marks, a checksum and some escaped octets
 )
+
+// A frame of codec2's DATAC3 has 126 octets. Mercury keeps 3 for itself, and cuts off what doesn't fit.
+const (
+	datac3Packet  = 126 - headSize
+	mercuryPacket = datac3Packet - 3
+)
+
+// packet returns the size of the largest packet in octets.
+func (c Config) packet() int {
+	if c.isARQ() {
+		return cmp.Or(c.Packet, defaultARQPacket)
+	}
+	meantForDATAC3 := c.Packet > mercuryPacket && c.Packet <= datac3Packet // the manual of 0.4 advised 110
+	if c.Packet == 0 || meantForDATAC3 {
+		return mercuryPacket
+	}
+	return c.Packet
+}
 
 // Counters count since the start.
 type Counters struct {
 	Sent, Received atomic.Uint64 // packets
 	Echoes         atomic.Uint64 // our own packets that came back
 	Strange        atomic.Uint64 // frames of unlisted stations, or for others
+	Cut            atomic.Uint64 // frames of the net that have lost their end
+	OtherTypes     atomic.Uint64 // KISS frames that aren't data
 	Calls          atomic.Uint64 // requested links
 	Unanswered     atomic.Uint64 // requested links that were not established
 }
@@ -111,9 +131,10 @@ type Radio struct {
 	key      *ptt.Key
 	counters Counters
 	tap      capture.Tap
-	fault    atomic.Pointer[string] // why the modem doesn't work; empty if it does
-	since    atomic.Int64           // when fault was last set, in Unix ms
-	untuned  atomic.Pointer[string] // why the radio isn't on its frequency; empty if it is
+	fault    atomic.Pointer[string]  // why the modem doesn't work; empty if it does
+	since    atomic.Int64            // when fault was last set, in Unix ms
+	untuned  atomic.Pointer[string]  // why the radio isn't on its frequency; empty if it is
+	trouble  atomic.Pointer[trouble] // nil if there is none
 	up       chan transports.ThinLink
 	net      *stationNet // nil with an ARQ modem
 
@@ -124,8 +145,7 @@ type Radio struct {
 func New(cfg Config) *Radio {
 	cfg.Name = cmp.Or(cfg.Name, bearerName)
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
-	netFrame := cmp.Or(cfg.Packet, defaultNetFrame)
-	cfg.Packet = cmp.Or(cfg.Packet, defaultPacket)
+	cfg.Packet = cfg.packet()
 	cfg.Keying = cmp.Or(cfg.Keying, 300*time.Millisecond)
 	cfg.Idle = cmp.Or(cfg.Idle, 30*time.Second)
 	if cfg.Delay == 0 {
@@ -138,7 +158,7 @@ func New(cfg Config) *Radio {
 		up: make(chan transports.ThinLink)}
 	r.self, _ = parseCall(cfg.Call)
 	if !cfg.isARQ() {
-		r.net = newStationNet(r, netFrame)
+		r.net = newStationNet(r)
 	}
 	notOpened := "not opened yet"
 	r.fault.Store(&notOpened)
@@ -221,7 +241,7 @@ func (r *Radio) Run(ctx context.Context) error {
 	}
 	serial.Keep(ctx, r.tapped(r.cfg.Open, ""), use, func(err error) {
 		text := ""
-		if err != nil {
+		if err != nil && !errors.Is(err, errHung) { // trouble shows that, until the modem answers again
 			text = err.Error()
 			r.cfg.Log.Warn("a radio modem does not work", "radio", r.cfg.Name, "error", err)
 		}

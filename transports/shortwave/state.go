@@ -25,6 +25,10 @@ func (r *Radio) State() transports.GatewayState {
 	if !st.Up {
 		st.Fault = transports.FaultUnplugged
 	}
+	if t := r.trouble.Load(); st.Up && t != nil && (t.until.IsZero() || time.Now().Before(t.until)) {
+		st.Fault, st.Why = t.fault, t.why
+		st.Up = !t.until.IsZero() // a modem that hasn't been set up has no links
+	}
 	if tuningFault := r.untuned.Load(); st.Up && tuningFault != nil && *tuningFault != "" {
 		st.Fault, st.Why = transports.FaultTransmitter, *tuningFault
 	}
@@ -37,7 +41,8 @@ func (r *Radio) State() transports.GatewayState {
 	}
 	c := &r.counters
 	st.Facts = append(st.Facts, transports.Fact{Name: "call", Value: r.cfg.Call}, transports.Fact{Name: "sent", Value: fmt.Sprint(c.Sent.Load())}, transports.Fact{Name: "received", Value: fmt.Sprint(c.Received.Load())})
-	st.Bad = map[string]uint64{"echo": c.Echoes.Load(), "strange": c.Strange.Load(), "unanswered": c.Unanswered.Load()}
+	st.Bad = map[string]uint64{"echo": c.Echoes.Load(), "strange": c.Strange.Load(), "unanswered": c.Unanswered.Load(),
+		"truncated": c.Cut.Load(), "other_kiss_type": c.OtherTypes.Load()}
 	st.Stations = r.stationStates()
 	return st
 }

@@ -34,6 +34,7 @@ func (r *Radio) useKISS(ctx context.Context, p serial.Port) error {
 			return fmt.Errorf("read from the modem: %w", err)
 		}
 		if f[0]&kissTypeMask != kissData {
+			r.noteOtherType(f)
 			continue
 		}
 		to, from, packet, ok := parseHead(f[1:])

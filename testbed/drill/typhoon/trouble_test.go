@@ -2,10 +2,12 @@ package typhoon
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/testbed/peer"
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
@@ -66,6 +68,21 @@ func TestFlashDoesNotWaitForThePauseOfOtherCalls(t *testing.T) {
 	}
 }
 
+// The modem would go on calling, a real one for minutes.
+func TestWaitingSpeechEndsAnUnansweredCall(t *testing.T) {
+	onShortwave(t, func(t *testing.T, s *storm) {
+		s.air.Cut(true)
+		before, _ := s.air.Used()
+		s.writePriority(t, 0)
+		time.Sleep(5 * time.Second)
+		s.running.Go(func() { s.desks[0].say(10 * time.Second) })
+		time.Sleep(40 * time.Second)
+		if after, _ := s.air.Used(); after == before || after-before > 40*time.Second {
+			t.Errorf("the modem has called for %v", after-before)
+		}
+	})
+}
+
 // The devices of all three bearers are plugged in, but only one gets through.
 func TestMessagesFindTheBearerThatWorks(t *testing.T) {
 	for _, works := range []string{"beidou", "satphone", "shortwave"} {
@@ -88,4 +105,30 @@ func TestMessagesFindTheBearerThatWorks(t *testing.T) {
 			})
 		})
 	}
+}
+
+// The cards report level 5, and refuse what exceeds level 2.
+func TestALongTextCrossesCardsThatAreSmallerThanTheyReport(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s, err := startStorm(t.Context(), 1, 0)
+		defer s.close()
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, card := range s.cards {
+			card.Change(func(c *peer.BeidouCard) { c.Bits = 1835 })
+		}
+		s.air.Cut(true)
+		s.setPhonesWorking(false)
+		time.Sleep(30 * time.Minute)
+		var text []rune
+		for i := range rune(200) { // rare characters, which can't be compressed
+			text = append(text, '一'+i*97)
+		}
+		took, _, err := s.deliver(fusion.Flash, string(text), time.Hour)
+		refused := slices.ContainsFunc(s.sky.Log(), func(x peer.BeidouSent) bool { return x.Bits > 1835 })
+		if err != nil || took == 0 || took > 10*time.Minute || !refused {
+			t.Errorf("it took %v (%v), and a message was refused: %v", took, err, refused)
+		}
+	})
 }

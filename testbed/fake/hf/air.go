@@ -17,6 +17,9 @@ type Config struct {
 	Fade     time.Duration // average duration of a fade, in which nothing is received; 10 s
 	Seed     uint64
 	Patience int // lost frames in a row that end a link; 30
+	// Mercury's modems call for 300 s with pauses, and report BUSY only after BUSYDETECT ON. The others
+	// call five times without a pause.
+	Mercury bool
 }
 
 func (c *Config) defaults() {
@@ -102,6 +105,7 @@ func (a *Air) sense() {
 			}
 		}
 		busy := othersSend && !a.down && a.senders[m] == 0 // a modem that sends can't listen
+		busy = busy && (m.detectsBusy.Load() || !a.cfg.Mercury)
 		if busy != m.busy {
 			m.busy = busy
 			changed = append(changed, m)

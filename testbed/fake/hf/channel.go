@@ -87,7 +87,8 @@ func (c *Channel) attach(station int, conn net.Conn) {
 		if old := c.ports[station]; old != nil {
 			_ = old.conn.Close()
 		}
-		p := &kissPort{conn: conn, heard: make(chan []byte, modemQueue), done: make(chan struct{})}
+		p := &kissPort{conn: conn, frameType: c.medium.cfg.KISSType, heard: make(chan []byte, modemQueue),
+			done: make(chan struct{})}
 		c.ports[station] = p
 		c.runs.Go(p.write)
 		c.runs.Go(func() {

@@ -7,6 +7,8 @@
 //
 // Channel is a frequency for any number of KISS modems, with collisions and hidden stations.
 //
+// Config.Mercury and MercuryChannel give the modems the limits that Mercury's documents state.
+//
 // It also connects two real direwolf modems by their sound (Direwolves). Sky fades the sound of real
 // waveforms (AFSK, DATAC3).
 //

@@ -8,9 +8,10 @@ import (
 
 // kissPort is a modem's end of a KISS connection. It shares no code with the driver that it tests.
 type kissPort struct {
-	conn  net.Conn
-	heard chan []byte
-	done  chan struct{}
+	conn      net.Conn
+	frameType byte // of the frames that it passes on
+	heard     chan []byte
+	done      chan struct{}
 }
 
 // hear drops the frame if the program doesn't read.
@@ -37,7 +38,8 @@ func (p *kissPort) write() {
 	for {
 		select {
 		case frame := <-p.heard:
-			_, _ = p.conn.Write([]byte("\xc0\x00" + escape.Replace(string(frame)) + "\xc0")) // read notices the end
+			typed := append([]byte{p.frameType}, frame...)
+			_, _ = p.conn.Write([]byte("\xc0" + escape.Replace(string(typed)) + "\xc0")) // read notices the end
 		case <-p.done:
 			return
 		}

@@ -24,8 +24,18 @@ type ChannelConfig struct {
 	Faded    float64       // share of the time in which a path is gone, both ways
 	Fade     time.Duration // mean length of a fade; 0: 10 s
 	Seed     uint64
+	Room     int  // longer frames are cut to so many octets; 0: no limit
+	KISSType byte // with which Channel's modems pass frames on; 1 or 2 in an old Mercury
 	// Waveform returns what a receiver decodes of an undisturbed frame, or nil. It is optional.
 	Waveform func(frame []byte) []byte
+}
+
+// MercuryRoom is the longest frame that Mercury's KISS port carries with DATAC3, in octets.
+const MercuryRoom = DATAC3Frame - 3
+
+// MercuryChannel describes Mercury's KISS ports with DATAC3, where all frames take the same time.
+func MercuryChannel(stations int) ChannelConfig {
+	return ChannelConfig{Stations: stations, Rate: 1_000_000, Keying: 3600 * time.Millisecond, Room: MercuryRoom}
 }
 
 // Traffic counts what was transmitted.
@@ -72,6 +82,9 @@ func (m *Medium) Traffic() Traffic { return m.traffic }
 
 // Send gives a station's modem an AX.25 frame.
 func (m *Medium) Send(now time.Time, station int, frame []byte) {
+	if m.cfg.Room > 0 {
+		frame = frame[:min(len(frame), m.cfg.Room)]
+	}
 	k := &m.modems[station]
 	if len(k.queue) == 0 {
 		k.due = now

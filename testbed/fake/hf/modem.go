@@ -6,13 +6,24 @@ import (
 	"net"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
-// Modem is a VARA shortwave modem as a program sees it, with a port for commands and one for data.
+// The times of Mercury's defaults. VARA sends IAMALIVE as often.
+const (
+	aliveEvery       = time.Minute
+	mercuryCallTime  = 300 * time.Second
+	mercuryCallPause = 24 * time.Second
+)
+
+// Modem is a VARA or Mercury shortwave modem as a program sees it, with a port for commands and one for data.
 type Modem struct {
 	air  *Air
 	busy bool // the last BUSY notice; guarded by Air.mu
+
+	detectsBusy atomic.Bool
+	hung        atomic.Bool
 
 	mu       sync.Mutex
 	callSign string
@@ -63,31 +74,55 @@ func (m *Modem) Off() {
 	}
 	m.peer, m.buffer = nil, nil
 	m.callSign = ""
+	m.detectsBusy.Store(false)
 	m.p2p, m.listens, m.calling = false, false, false
 }
+
+// Hang lets the modem ignore commands and say nothing, with its ports open, or ends that.
+func (m *Modem) Hang(on bool) { m.hung.Store(on) }
 
 func (m *Modem) notify(format string, args ...any) {
 	m.mu.Lock()
 	c := m.commands
 	m.mu.Unlock()
-	if c != nil {
+	if c != nil && !m.hung.Load() {
 		_, _ = fmt.Fprintf(c, format+"\r", args...) // nobody reads a closed port
 	}
 }
 
 // serveCommands executes commands until the port is closed.
 func (m *Modem) serveCommands(c net.Conn) {
+	closed := make(chan struct{})
+	defer close(closed)
+	m.air.runs.Go(func() { m.keepAlive(closed) })
 	r := bufio.NewReader(c)
 	for {
 		line, err := r.ReadString('\r')
 		if err != nil {
 			return
 		}
-		if m.command(strings.Fields(line)) {
+		switch {
+		case m.hung.Load():
+		case line == "VERSION\r":
+			m.notify("VERSION emulated")
+		case line == "BUSYDETECT ON\r" && !m.air.cfg.Mercury: // no fault: a program can't know which modem it has
+			m.notify("WRONG")
+		case m.command(strings.Fields(line)):
 			m.notify("OK")
-		} else {
+		default:
 			m.air.countFault()
 			m.notify("WRONG")
+		}
+	}
+}
+
+func (m *Modem) keepAlive(closed <-chan struct{}) {
+	for {
+		select {
+		case <-time.After(aliveEvery):
+			m.notify("IAMALIVE")
+		case <-closed:
+			return
 		}
 	}
 }
@@ -99,6 +134,8 @@ func (m *Modem) command(words []string) bool {
 	switch {
 	case strings.Join(words, " ") == "P2P SESSION":
 		m.p2p = true
+	case strings.Join(words, " ") == "BUSYDETECT ON":
+		m.detectsBusy.Store(true)
 	case len(words) == 2 && words[0] == "MYCALL":
 		m.callSign = words[1]
 	case len(words) == 2 && words[0] == "LISTEN":
@@ -122,7 +159,7 @@ func (m *Modem) command(words []string) bool {
 
 // connect tries several times to call another station.
 func (m *Modem) connect(callSign string) {
-	for range 5 {
+	for began, attempts := time.Now(), 0; m.callsAgain(began, attempts); attempts++ {
 		heard := m.air.transmit(m, m.air.cfg.Setup)
 		m.mu.Lock()
 		wanted, linked := m.calling, m.peer != nil
@@ -147,8 +184,28 @@ func (m *Modem) connect(callSign string) {
 	}
 	m.mu.Lock()
 	m.calling = false
+	linked := m.peer != nil // the other station has called during a pause
 	m.mu.Unlock()
-	m.notify("DISCONNECTED")
+	if !linked {
+		m.notify("DISCONNECTED")
+	}
+}
+
+// callsAgain waits for the next attempt of a call, and returns false if there is none.
+func (m *Modem) callsAgain(began time.Time, attempts int) bool {
+	if !m.air.cfg.Mercury {
+		return attempts < 5
+	}
+	for end := time.Now().Add(mercuryCallPause); attempts > 0 && time.Now().Before(end) && m.isCalling(); {
+		time.Sleep(time.Second)
+	}
+	return m.isCalling() && time.Since(began) < mercuryCallTime
+}
+
+func (m *Modem) isCalling() bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.calling
 }
 
 func (m *Modem) answers(callSign string) bool {

@@ -16,6 +16,9 @@ const (
 
 var errFrame = errors.New("turns: a damaged frame")
 
+// ErrCut means that a frame ends in the middle of one of its parts.
+var ErrCut = errors.New("turns: a frame has lost its end")
+
 func bit(set bool) byte {
 	if set {
 		return 1
@@ -60,7 +63,7 @@ func decode(b []byte) (*frame, error) {
 	for b = b[headSize:]; len(b) > 0 && b[0] != tagPadding; {
 		n := itemSize(b)
 		if n > len(b) {
-			return nil, errFrame
+			return nil, ErrCut
 		}
 		f.readItem(b[:n:n])
 		b = b[n:]
