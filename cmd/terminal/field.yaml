@@ -55,7 +55,7 @@ beidou:
   baud: 115200      # some are set to 19200
   home: 0           # the number of the card at the home site
   above: {}         # the cards of sites above it, for when the home doesn't answer: {42: 4216930}
-  bits: 0           # the size of a message, from the contract. 0: what the card's level says
+  bits: 0           # the size of a message, from the contract. 0: what the terminal reports
   frequency: 0      # BDS-3: of the uplink, 1 to 5; 0: 2
   payload_last: false # BDS-3: true if the terminal wants the payload as the last field of $CCTCQ
   unencrypted: false # true: for a station whose licence forbids encryption
@@ -71,7 +71,7 @@ shortwave:
   rate: 300         # bit/s on the air
   delay: 0s         # until the other end has a packet and can answer; 0s: 1s, or 4s for a modem that repeats
   keying: 0s        # of the transmitter before each packet; 0s: 300ms
-  packet: 0         # bytes in a packet, 32 to 256; 0: 132
+  packet: 0         # bytes in a packet, 32 to 256; 0: 107, or 132 for a modem that repeats
   lowest: routine   # the lowest precedence that may go by it
   unencrypted: false # true: for a station whose licence forbids encryption, as amateur licences usually do
   rig: ""           # host:port of rigctld, which tunes the radio; empty: by hand

@@ -62,7 +62,7 @@ func (h handset) run(ctx context.Context) {
 	running.Go(func() { _ = h.line.terminal.Serve(port) })
 	running.Go(func() {
 		for lines := bufio.NewScanner(screen); lines.Scan(); {
-			if strings.HasPrefix(lines.Text(), "$BDTXR") {
+			if strings.HasPrefix(lines.Text(), "$BDTCI") {
 				owesAnswer.Store(true)
 			}
 		}

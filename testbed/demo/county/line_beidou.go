@@ -10,9 +10,7 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
-// A usual civil card of BDS-2 sends 78 octets once a minute.
 const (
-	cardBits, cardLevel     = 628, 3
 	cardPeriod, shortPeriod = time.Minute, 5 * time.Second
 	countyCard              = 900001
 )
@@ -42,7 +40,7 @@ func newBeidouNet(county *node) *beidouNet {
 
 func (b *beidouNet) addCard() *beidouLine {
 	number := uint32(countyCard + len(b.terminals))
-	t := b.sky.Terminal(peer.BeidouCard{Number: number, Generation: 2, Period: cardPeriod, Level: cardLevel, Bits: cardBits})
+	t := b.sky.Terminal(peer.OrdinaryBeidouCard(number))
 	b.terminals = append(b.terminals, t)
 	return &beidouLine{net: b, card: number, terminal: t}
 }
@@ -96,7 +94,7 @@ func (l *beidouLine) port() string { return l.device.ports[0].Name }
 func (l *beidouLine) setCut(cut bool) error { return l.device.setBroken(cut) }
 
 func (l *beidouLine) reading() Reading {
-	r := Reading{Packet: cardBits / 8, PeriodS: period(l.net.shortened.Load()).Seconds(),
+	r := Reading{Packet: peer.OrdinaryBeidouCard(l.card).Bits / 8, PeriodS: period(l.net.shortened.Load()).Seconds(),
 		Dead: !l.net.county.device.works() || l.device != nil && !l.device.works()}
 	for _, x := range l.sent() {
 		r.Packets++

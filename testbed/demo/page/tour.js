@@ -68,8 +68,8 @@ const steps = [{
   ],
 }, {
   title: t('卫星也断：短波和北斗', 'No dish: shortwave and Beidou'),
-  text: t('卫星也中断后，消息改走每秒 300 比特的短波。北斗卡每分钟只能发 78 字节，这一步把一分钟缩短为 5 秒。',
-    'The dish goes too, and the server turns to shortwave at 300 bit/s. A Beidou card sends 78 bytes a minute; '
+  text: t('卫星也中断后，消息改走每秒 300 比特的短波。北斗卡每分钟只能发 229 字节，这一步把一分钟缩短为 5 秒。',
+    'The dish goes too, and the server turns to shortwave at 300 bit/s. A Beidou card sends 229 bytes a minute; '
     + 'this step shortens that minute to 5 s.'),
   tasks: [
     sendBy('shortwave', t('吹倒天线，再发', 'Lose the dish, and send'), { before: '-shorten-beidou' }),
