@@ -32,7 +32,8 @@ export const zh = {
       ...missedCalls.zh.fault,
       ...outlets.zh.fault,
       unplugged: '未接上', no_answer: '没有应答', refused: '对端拒绝', no_card: '无卡', no_signal: '无信号',
-      transmitter: '不能发射', stuck: '信道被占', doubled: '身份重复', wrong_device: '设备不符', overloaded: '超出容量',
+      transmitter: '不能发射', stuck: '信道被占', doubled: '身份重复', wrong_device: '设备不符', misconfigured: '与配置不符',
+      overloaded: '超出容量',
       node_gone: '所在节点中断', no_pictures: '没有可用画面', b_frames: '画面卡顿（B 帧）',
     },
     why: {
@@ -159,7 +160,8 @@ export const en: typeof zh = {
       ...outlets.en.fault,
       unplugged: 'unplugged', no_answer: 'no answer', refused: 'refused', no_card: 'no card', no_signal: 'no signal',
       transmitter: 'cannot transmit', stuck: 'blocked',
-      doubled: 'duplicate identity', wrong_device: 'wrong device', overloaded: 'overloaded',
+      doubled: 'duplicate identity', wrong_device: 'wrong device', misconfigured: 'wrong settings',
+      overloaded: 'overloaded',
       node_gone: 'node down', no_pictures: 'no usable video', b_frames: 'stutters (B-frames)',
     },
     why: {
