@@ -1,12 +1,14 @@
 package servers
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/guantong-net/guantong/cluster/backup"
 	"github.com/guantong-net/guantong/cluster/store"
@@ -29,6 +31,9 @@ func (d *rotDrill) backUp(ctx context.Context, n *site.Node, damage string) (ref
 		if err == nil && reader.files != rotFiles {
 			err = fmt.Errorf("%d of %d files", reader.files, rotFiles)
 		}
+		if err == nil && len(reader.missing) > 0 {
+			err = fmt.Errorf("message %s is missing or altered", reader.missing[0].ID)
+		}
 	}
 	if err != nil {
 		d.badBackups = append(d.badBackups, fmt.Sprintf("%s: a bad backup: %v", damage, err))
@@ -41,6 +46,7 @@ type backupReader struct {
 	drill     *rotDrill
 	isCurrent bool // it must have the latest messages too
 	files     int
+	missing   []delivery.Entry // the messages that it lacks so far
 }
 
 // HasFile implements backup.Target.
@@ -59,11 +65,22 @@ func (*backupReader) Extra(_ string, in io.Reader) error {
 	return err
 }
 
-// Outbox implements backup.Target.
-func (*backupReader) Outbox(func() (io.ReadCloser, error)) error { return nil }
+// Outbox implements backup.Target. A node that had no leader for a moment holds the latest messages there.
+func (r *backupReader) Outbox(open func() (io.ReadCloser, error)) error {
+	return r.restore(open, func(tx *store.Tx) error {
+		return tx.Scan(nil, nil, false, func(_, held []byte) (bool, error) {
+			r.missing = slices.DeleteFunc(r.missing, func(e delivery.Entry) bool { return bytes.Contains(held, []byte(e.Sum)) })
+			return true, nil
+		})
+	})
+}
 
 // State implements backup.Target.
-func (r *backupReader) State(_ backup.About, open func() (io.ReadCloser, error)) (err error) {
+func (r *backupReader) State(_ backup.About, open func() (io.ReadCloser, error)) error {
+	return r.restore(open, func(tx *store.Tx) error { return r.compare(rulebook.Current.View(tx)) })
+}
+
+func (r *backupReader) restore(open func() (io.ReadCloser, error), read func(*store.Tx) error) (err error) {
 	dir := filepath.Join(r.drill.Dir, "restored")
 	s, err := store.Open(store.Options{Dir: filepath.Join(dir, "state")})
 	if err != nil {
@@ -77,7 +94,7 @@ func (r *backupReader) State(_ backup.About, open func() (io.ReadCloser, error))
 	if err := errors.Join(s.Load(saved), saved.Close()); err != nil {
 		return err
 	}
-	return s.View(func(tx *store.Tx) error { return r.compare(rulebook.Current.View(tx)) })
+	return s.View(read)
 }
 
 func (r *backupReader) compare(v *state.View) error {
@@ -91,7 +108,7 @@ func (r *backupReader) compare(v *state.View) error {
 		}
 		id, err := fusion.ParseID(e.ID)
 		if m, readErr := v.Message(id); err != nil || readErr != nil || m.Text != e.Sum {
-			return fmt.Errorf("message %s is missing or altered", e.ID)
+			r.missing = append(r.missing, e)
 		}
 	}
 	return nil
