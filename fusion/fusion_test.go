@@ -79,3 +79,13 @@ func TestATextIsShortenedBetweenCharacters(t *testing.T) {
 		}
 	}
 }
+
+func TestADatedIDGivesBackItsPartsAndNoOtherDoes(t *testing.T) {
+	id := fusion.DatedID([8]byte{1, 2, 3}, 1_800_000_000)
+	if random, seconds, ok := id.Dated(); !ok || random != [8]byte{1, 2, 3} || seconds != 1_800_000_000 {
+		t.Errorf("%x, %d, %v", random, seconds, ok)
+	}
+	if _, _, ok := id.Derive("other").Dated(); ok {
+		t.Error("a derived ID counts as dated")
+	}
+}

@@ -2,6 +2,7 @@ package fusion
 
 import (
 	"crypto/sha256"
+	"encoding/binary"
 	"encoding/hex"
 	"errors"
 )
@@ -12,6 +13,20 @@ type ID [16]byte
 
 // ErrBadID reports text that is not 32 hexadecimal digits.
 var ErrBadID = errors.New("fusion: an ID is 32 hexadecimal digits")
+
+// DatedID makes an ID from 64 random bits and the second in which it is made; zeros follow. A thin link then sends only
+// the random half, since it carries the time anyway. Clients may still choose any other ID.
+func DatedID(random [8]byte, unixSeconds int64) (id ID) {
+	copy(id[:], random[:])
+	binary.BigEndian.PutUint32(id[len(random):], uint32(unixSeconds))
+	return id
+}
+
+// Dated returns the parts of a DatedID. ok is false for any other ID.
+func (id ID) Dated() (random [8]byte, unixSeconds int64, ok bool) {
+	random, unixSeconds = [8]byte(id[:]), int64(binary.BigEndian.Uint32(id[len(random):]))
+	return random, unixSeconds, DatedID(random, unixSeconds) == id
+}
 
 // ParseID reads the form that String writes.
 func ParseID(s string) (ID, error) {

@@ -72,9 +72,9 @@ func New(base string, opt Options) *Client {
 
 // NewID makes a random request ID.
 func NewID() fusion.ID {
-	var id fusion.ID
-	_, _ = rand.Read(id[:]) // never fails
-	return id
+	var random [8]byte
+	_, _ = rand.Read(random[:]) // never fails
+	return fusion.DatedID(random, time.Now().Unix())
 }
 
 // Token gives the session's token. It is empty before Login.

@@ -106,7 +106,8 @@ func newServer(ctx context.Context, c config.Config, source siteSource, reloads 
 }
 
 // newID returns a random request ID. crypto/rand never fails.
-func newID() (id fusion.ID) {
-	_, _ = rand.Read(id[:])
-	return id
+func newID() fusion.ID {
+	var random [8]byte
+	_, _ = rand.Read(random[:])
+	return fusion.DatedID(random, time.Now().Unix())
 }
