@@ -1,6 +1,8 @@
 package state
 
 import (
+	"strings"
+
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/relay/tree"
@@ -18,6 +20,7 @@ type Cargo struct {
 	From fusion.Number // 0: nobody
 	Text string        // its text or title
 	At   Millis
+	Own  bool `json:"-"` // a warning that one of our sites has written, mostly from a template
 }
 
 // CargoOf describes an op, or the one inside a parcel or a vouched copy. An unreadable one has only its kind.
@@ -39,6 +42,7 @@ func (v *View) CargoOf(o *op.Op) (Cargo, error) {
 			x, _ := OpPayload[NoticeOp](o)
 			n, _ := kv.Get[Notice](r, NoticeKey(x.NoticeID()))
 			c.Kind, c.ID, c.Text = "warning", x.NoticeID(), n.Title
+			c.Own = x.Warning != nil && strings.HasPrefix(x.Warning.ID.Sender, OwnSender)
 		case op.ReportBriefed:
 			x, _ := OpPayload[BriefOp](o)
 			c.Kind, c.Text = "report", x.Title
@@ -100,6 +104,14 @@ func (v *View) ThinFurtherOn(sites tree.Set) (tree.Set, error) {
 // ReadsDenseFrames reports whether a neighbour reads the frames that thin links use since release 0.4.
 func (v *View) ReadsDenseFrames(s fusion.Site) (bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) bool { return !MayRun03(r, s) })
+}
+
+// ReadsRecords reports whether a neighbour reads the encrypted records that this release sends on thin links.
+func (v *View) ReadsRecords(s fusion.Site) (bool, error) {
+	return kv.Ask(v.r, func(r kv.Source) bool {
+		told := releaseOf(r, s).Version // no guess: a neighbour that can't read them would get nothing at all
+		return told > PreviousVersion
+	})
 }
 
 func ThinMovesKey() kv.Key { return table.Circular.Named("M") } // []MovedOp

@@ -100,7 +100,8 @@ func (p *Parcel) SignedBy(key ed25519.PublicKey) bool {
 // NeighboursOnly reports whether ops of this type pass only between sites that have enrolled each other.
 func (t Type) NeighboursOnly() bool {
 	return t.FastOnly() ||
-		slices.Contains([]Type{CircularPassed, SiteDescribed, ReleaseTold, RivalsHeard, IncarnationChosen, ZoneSketched}, t)
+		slices.Contains([]Type{CircularPassed, SiteDescribed, ReleaseTold, RivalsHeard, IncarnationChosen, ZoneSketched,
+			NetKeyTold}, t)
 }
 
 // Inside returns the op that a parcel or a vouched copy carries, unverified. For any other op it returns that op.

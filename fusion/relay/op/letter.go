@@ -97,6 +97,28 @@ func seal(c Content, algorithm Algorithm, voucher []byte, key Signer) ([]byte, e
 	return command.Marshal(&l)
 }
 
+// WithSignature encodes a content with a signature that its author has made, without checking that.
+func WithSignature(c Content, signature []byte) ([]byte, error) {
+	body, err := command.Marshal(c)
+	if err := errors.Join(c.check(), err); err != nil {
+		return nil, err
+	}
+	return command.Marshal(&Letter{Kind: c.kind(), Algorithm: Ed25519, Body: body, Signature: signature})
+}
+
+// IsFor reports whether a content is meant for a site.
+func IsFor(c Content, dest fusion.Site) bool {
+	switch c := c.(type) {
+	case *Op:
+		return c.SequenceAt(dest) != 0
+	case *Void:
+		return c.Dest == dest
+	case *Ack:
+		return c.Origin == dest
+	}
+	return false
+}
+
 // Read decodes a letter without checking its signature. Use it only for letters that a node of this site has
 // already verified.
 func Read(data []byte) (Letter, Content, error) {

@@ -94,6 +94,8 @@ const (
 
 	EnvelopePassed Type = 155 // a letter from a stick, which the sender can't read
 
+	NetKeyTold Type = 170 // the key of the sender's broadcasts on a thin link
+
 	UnitsDefined Type = 97 // several units of the sender
 	NamesAsked   Type = 98 // a request for the destination's units in a group
 	ReceiptsMade Type = 99 // several receipts for one message

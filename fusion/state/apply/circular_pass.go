@@ -32,8 +32,12 @@ func (c *Change) takeParcel(p op.Parcel, o *op.Op, _ uint64) error {
 		c.Save(parcelKey(h.ID), op.Parcel{Body: p.Body, Signature: p.Signature})
 	}
 	h.Path, h.Came = append(p.Path, o.Origin), c.At()
-	c.route(h, sites.Minus(tree.SetOf(self)))
+	// The author's repetition may have crossed our ack. A thin link needn't carry again what it has just confirmed.
 	var reached tree.Set
+	if state.IsUpgraded(c) && c.crossedThinLinkRecently(h) {
+		reached = sites.And(h.Vouched).Minus(h.Pending())
+	}
+	c.route(h, sites.Minus(tree.SetOf(self)).Minus(reached))
 	if x.Op.Type != op.CircularAcked {
 		h.AckTo = c.ackTarget(o.Origin, h.Origin)
 		if taken && c.mayConfirm(&x.Op, h) {

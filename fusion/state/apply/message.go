@@ -52,7 +52,7 @@ func MessageSubject() Subject {
 			op.SignaturesSummed: OnOp[signaturesOp]{
 				Claim: signaturesOp.claim, FromSite: (*Change).takeSignatures, Vital: true,
 			},
-			op.MessageMissed: OnOp[missedOp]{Thin: op.State, FromSite: (*Change).takeMissed, Vital: true},
+			op.MessageMissed: OnOp[missedOp]{Claim: missedOp.claim, FromSite: (*Change).takeMissed, Vital: true},
 		},
 		Again: Resenders{
 			"message":  Resend(table.Message.OfID, (*Change).messageAgain),

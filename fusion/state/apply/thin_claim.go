@@ -15,10 +15,10 @@ import (
 // A thin link, such as Beidou or shortwave, carries so little that ops compete for it. This file computes each op's
 // claim (op.Claim), by which the relay's queue ranks it. See fusion/relay/THIN.md.
 //
-// A claim has one of five classes, which are served in this order: Help (a call for help), Words (what somebody wrote
-// or waits for), Sum (a count that keeps changing), State (only the newest counts) and Later (it waits for a fast
-// link). It also lists the definitions, of units and groups, that the op Needs. A definition crosses only if an op
-// needs it.
+// A claim has one of six classes, which are served in this order: Help (a call for help), Words (what somebody wrote
+// or waits for), News (of a known call for help), Sum (a count that keeps changing), State (only the newest counts) and
+// Later (it waits for a fast link). It also lists the definitions, of units and groups, that the op Needs. A definition
+// crosses only if an op needs it.
 
 // Claim implements state.Rules. The rule of the op's type makes the claim. Four corrections then adapt its class to the
 // op's way to the neighbour "to". They apply in order, and each overrides those before it.
@@ -31,9 +31,12 @@ func (m *Machine) Claim(r kv.Source, o *op.Op, to fusion.Site) op.Claim {
 	}
 	claim := rule.claim(Crossing{r, inner, to, isCircular})
 	claim.For, claim.Routed = sitesServed(o, to), isCircular
-	if o.Type == op.CircularVouched && len(claim.Needs) > 0 {
+	for _, x := range o.Audience {
+		claim.Readers.Add(x.Site)
+	}
+	if claim.Readers.Add(inner.Origin); o.Type == op.CircularVouched && len(claim.Needs) > 0 {
 		// A vouched copy has its sender's name in it, so it doesn't need that unit, which DefinitionsOf puts first.
-		claim.Needs = claim.Needs[1:]
+		claim.Names, claim.Needs = claim.Needs, claim.Needs[1:]
 	}
 
 	// 1. A definition goes at once if an op further on is waiting for it.
@@ -117,12 +120,20 @@ func DefinitionsOf(unit fusion.Number, groups ...fusion.Number) []string {
 	return refs
 }
 
+// sharersOf returns the sites that share any of some groups.
+func sharersOf(r kv.Source, groups ...fusion.Number) (sites tree.Set) {
+	for _, g := range groups {
+		sites = sites.Or(tree.SetOf(state.SharersOf(r, g)...))
+	}
+	return sites
+}
+
 // messageOpClaim puts a message in the class Words or Help, and may set these flags:
 //   - Vital: it is from or for somebody with an open alert. It counts as flash, and may take any bearer.
 //   - Chat: it is Help only because it is for the duty room. A flood of such messages doesn't count as flash.
 //   - Leads: it is a real order or its call-off, and goes first within its precedence.
 func messageOpClaim(x state.MessageOp, o Crossing) op.Claim {
-	c := op.Claim{Class: op.Words, Sender: x.From, Needs: DefinitionsOf(x.From, x.To...)}
+	c := op.Claim{Class: op.Words, Sender: x.From, Needs: DefinitionsOf(x.From, x.To...), Readers: sharersOf(o, x.To...)}
 	m := state.Message{From: x.From, To: x.To, Position: x.Position, Text: x.Text}
 	c.Vital = isWithCaller(o, m, o.to)
 	distress := m.HasHelpWords()
@@ -150,11 +161,11 @@ func mailOpClaim(x state.MailOp, o Crossing) op.Claim {
 }
 
 // alertOpClaim sets no Sender, so that the caller's earlier messages can't use up the alert's share of the link.
-func alertOpClaim(x state.AlertOp, _ Crossing) op.Claim {
-	c := op.Claim{Class: op.Words, Needs: DefinitionsOf(x.Unit, x.Group), Leads: x.AckedAt != 0 && x.ClearedAt == 0}
-	if x.AckedAt == 0 && x.ClearedAt == 0 {
-		c.Class, c.Subject = op.Help, state.AlertRef(x.Alert)
-	}
+// The Subject of its news lets the queue tell whether the neighbour has the alert; its own site always has.
+func alertOpClaim(x state.AlertOp, o Crossing) op.Claim {
+	c := op.Claim{Class: op.News, Needs: DefinitionsOf(x.Unit, x.Group), Readers: sharersOf(o, x.Group)}
+	state.SetIf(&c.Class, op.Help, x.AckedAt == 0 && x.ClearedAt == 0)
+	state.SetIf(&c.Subject, state.AlertRef(x.Alert), c.Class == op.Help || x.Unit.Site() != o.to)
 	return c
 }
 
@@ -205,7 +216,8 @@ func (x receiptOp) claim(o Crossing) op.Claim {
 // An order's start and end cross like a message. Of the lists of those who have confirmed, only the newest crosses.
 func (x orderOp) claim(o Crossing) op.Claim {
 	if x.Cause != "" || o.Level() == fusion.Flash {
-		return op.Claim{Class: op.Words, Leads: x.Cause == ""}
+		namesNobody := len(x.Confirmed)+len(x.Offline)+len(x.Counts) == 0
+		return op.Claim{Class: op.Words, Leads: x.Cause == "", Public: namesNobody}
 	}
 	return op.Claim{Class: op.State}
 }
@@ -217,9 +229,17 @@ func (x fixOp) claim(o Crossing) op.Claim {
 	return c
 }
 
-// ifFromNeighbour lets an op cross as op.State, unless it is a circular: that waits for a fast link.
-func (o Crossing) ifFromNeighbour() op.Claim {
+// IfFromNeighbour lets an op cross in a class, unless it is a circular: that waits for a fast link.
+func (o Crossing) IfFromNeighbour(class op.Class) op.Claim {
 	if o.circular {
+		return op.Claim{Class: op.Later}
+	}
+	return op.Claim{Class: class}
+}
+
+// Every urgent message to all would bring a list of missed people from every township, so only a refusal crosses.
+func (x missedOp) claim(Crossing) op.Claim {
+	if x.Carriage == "" {
 		return op.Claim{Class: op.Later}
 	}
 	return op.Claim{Class: op.State}
@@ -227,15 +247,15 @@ func (o Crossing) ifFromNeighbour() op.Claim {
 
 // News of a burst brings no speech, and only a neighbour of the talker's site gets a sketch of it.
 func (x BurstOp) Claim(o Crossing) op.Claim {
-	c := o.ifFromNeighbour()
+	c := o.IfFromNeighbour(op.State)
 	c.Sender, c.Needs = x.Talker, DefinitionsOf(x.Talker, x.Groups...)[1:] // only the groups, without the talker
 	return c
 }
 
-func HeardOpClaim(_ state.HeardOp, o Crossing) op.Claim { return o.ifFromNeighbour() }
+func HeardOpClaim(_ state.HeardOp, o Crossing) op.Claim { return o.IfFromNeighbour(op.State) }
 
 // Each site above tells whom it has asked to take an alert, and the parent passes all of that on.
-func (callsOp) claim(o Crossing) op.Claim { return o.ifFromNeighbour() }
+func (callsOp) claim(o Crossing) op.Claim { return o.IfFromNeighbour(op.State) }
 
 // Without its acknowledgement a circular would cross again.
 func (x acksOp) claim(o Crossing) op.Claim {

@@ -273,6 +273,7 @@ const (
 
 	ConditionReport Type = 565 // state.ConditionReport
 	KeyContactsSend Type = 860 // state.KeyContacts
+	NetKeyAdd       Type = 940 // state.NetKey
 	TrackPolicySet  Type = 770 // state.TrackPolicy
 	FixesTake       Type = 560 // state.FixNews: locations from other sites, and who looks at them
 

@@ -90,6 +90,7 @@ var Current = apply.NewMachine(
 	sites.KeyContactsSubject(),
 	apps.StreamKeySubject(),
 	sites.EnvelopeSubject(),
+	sites.NetKeySubject(),
 	migrate.Subject(),
 	matters.Subject(),
 )

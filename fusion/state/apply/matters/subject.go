@@ -28,7 +28,7 @@ func Subject() apply.Subject {
 		},
 		Events: apply.Events{"matter": apply.EventOf[matter.Matter]},
 		// The op waits for a fast link. Meanwhile the other site's matter stays as it is, which is the safe side.
-		Ops:       apply.Ops{op.MatterTold: apply.OnOp[toldOp]{FromSite: takeTold, Thin: op.Later}},
+		Ops:       apply.Ops{op.MatterTold: apply.OnOp[toldOp]{FromSite: takeTold, Claim: toldClaim}},
 		Retention: apply.RetainBy(apply.MessageAge, retain, endedBefore),
 		Hooks: func(on *apply.Hooks) {
 			on.Finishing.Do(followEvents)
@@ -162,3 +162,5 @@ func retain(c *apply.Change, until state.Millis, limit *int) {
 func endedBefore(r kv.Source, until state.Millis, limit int) []kv.Key {
 	return kv.Until(r, table.MatterEnded, int64(until-1), limit, nil)
 }
+
+func toldClaim(_ toldOp, o apply.Crossing) op.Claim { return o.IfFromNeighbour(op.News) }

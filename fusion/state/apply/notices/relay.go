@@ -124,6 +124,13 @@ func sendNotice(c *apply.Change, n state.Notice, to []fusion.Site) {
 	}
 }
 
+// noticeClaim lets a real warning go first among its precedence.
+func noticeClaim(x state.NoticeOp, o apply.Crossing) op.Claim {
+	isWarning := x.Warning != nil && x.Return == nil
+	return op.Claim{Class: op.Words, Leads: isWarning && o.Exercise == "",
+		Public: isWarning && x.Warning.Scope == warning.Public && len(x.Duties) == 0}
+}
+
 // takeNotice applies a notice of another site. One from above is distributed here, one from below only shown.
 func takeNotice(c *apply.Change, x state.NoticeOp, o *op.Op, _ uint64) error {
 	self := c.Self().Number

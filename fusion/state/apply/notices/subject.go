@@ -55,7 +55,7 @@ func Subject() apply.Subject {
 		Ops: apply.Ops{
 			op.WarningsHeld: apply.OnOp[heldWarningsOp]{Thin: op.State, FromSite: sendSuccessors, Vital: true},
 			op.NoticeSent: apply.OnOp[state.NoticeOp]{
-				Thin:     op.Words,
+				Claim:    noticeClaim,
 				FromSite: takeNotice, Vital: true,
 				Brings: apply.RefBy(func(x state.NoticeOp) string { return noticeRef(x.NoticeID()) }),
 				Files:  func(x state.NoticeOp) []state.Attachment { return state.Notice{Recording: x.Recording}.Files() },

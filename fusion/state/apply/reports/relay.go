@@ -33,6 +33,14 @@ type reportReceiptOp struct {
 	Writer fusion.Number `cbor:"8,keyasint,omitempty"`
 }
 
+// A receipt is only news on a thin link, unless a dispatcher has written a note.
+func (x reportReceiptOp) claim(apply.Crossing) op.Claim {
+	if x.Note == "" {
+		return op.Claim{Class: op.News}
+	}
+	return op.Claim{Class: op.Words}
+}
+
 // maxBriefTitle limits the title of a brief, in octets. The whole report brings the rest.
 const maxBriefTitle = 48
 

@@ -60,7 +60,7 @@ func Subject() apply.Subject {
 				FromSite: takeReport,
 				Files:    func(x state.ReportOp) []state.Attachment { return x.Form.Photos },
 			},
-			op.ReportAnswered: apply.OnOp[reportReceiptOp]{Thin: op.Words, FromSite: takeReportReceipt},
+			op.ReportAnswered: apply.OnOp[reportReceiptOp]{Claim: reportReceiptOp.claim, FromSite: takeReportReceipt},
 		},
 		Again: apply.Resenders{
 			"report":   apply.Resend(state.ReportKey, reportAgain),

@@ -61,3 +61,14 @@ func ThinMoveSubject() apply.Subject {
 		},
 	}}
 }
+
+// NetKeySubject declares the keys of broadcasts on thin links.
+func NetKeySubject() apply.Subject {
+	return apply.Subject{
+		Commands: apply.Commands{
+			command.NetKeyAdd: apply.OnCommand[state.NetKey]{Run: addNetKey, IsNew: true, Class: apply.Housekeeping},
+		},
+		Ops:   apply.Ops{op.NetKeyTold: apply.OnOp[state.HeldNetKey]{Claim: netKeyClaim, FromSite: takeNetKey, Vital: true}},
+		Again: apply.Resenders{state.NetKeyKind: netKeyAgain},
+	}
+}
