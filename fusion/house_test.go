@@ -94,7 +94,7 @@ var owners = map[string][]string{
 	"github.com/bluenviron/gortmplib":   {"transports/camera/rtmp"},
 	"github.com/datarhei/gosrt":         {"transports/camera/srt"},
 	"github.com/bluenviron/mediacommon": {"transports/camera", "fusion/video/recorder", "fusion/journal/mp4"},
-	"github.com/klauspost/reedsolomon":  {"fusion/video/remote", "fusion/relay/compact/post"},
+	"github.com/klauspost/reedsolomon":  {"fusion/video/remote", "fusion/relay/compact/post", "fusion/relay/thin"},
 
 	"software.sslmate.com/src/go-pkcs12": {"clients/tak"},
 

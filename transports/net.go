@@ -7,12 +7,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/bearer"
 )
 
-// NetLink is a ThinLink whose device can serve several neighbours with one transmission. Earlier releases and field
-// terminals don't understand such transmissions, and get their packets by SendPacket.
+// NetLink is a ThinLink whose device can serve several neighbours with one transmission.
 type NetLink interface {
 	ThinLink
-	// SendNet is SendPacket for a packet that may share its transmission. With toAll, every neighbour that hears it
-	// receives it, on its own link to us. Packets may be lost, duplicated and reordered.
+	// SendNet is SendPacket for a packet of the device's net. With toAll, every neighbour that hears it receives it, on its
+	// own link to us. Packets may be lost, duplicated and reordered.
 	SendNet(ctx context.Context, level fusion.Precedence, packet []byte, toAll bool) error
 }
 

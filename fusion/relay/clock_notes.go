@@ -69,10 +69,7 @@ type thinClockNote struct {
 
 // queueClockNote puts a note behind alerts and severe warnings, in place of an earlier one.
 func (s *thinSession) queueClockNote(n thinClockNote) {
-	frame := compact.SealClockNote(s.keyOut, n.data)
-	if err := s.end.SendNote(time.Now(), n.transfer, fusion.Immediate, frame); err != nil {
-		s.relay.linkFailed(s.open, err)
-	}
+	s.sendNote(n.transfer, fusion.Immediate, compact.SealClockNote(s.keyOut, n.data))
 }
 
 // takeClockNote handles a frame if it is a note about clocks, and reports whether it is. A note that has come before is

@@ -91,9 +91,7 @@ func (s *thinSession) sendProbe(nonce uint64) {
 
 // queueProbe puts a probe or an echo behind all messages, in place of an earlier one.
 func (s *thinSession) queueProbe(transfer uint64, p compact.Probe) {
-	if err := s.end.SendNote(time.Now(), transfer, fusion.Routine, p.Seal(s.keyOut)); err != nil {
-		s.relay.linkFailed(s.open, err)
-	}
+	s.sendNote(transfer, fusion.Routine, p.Seal(s.keyOut))
 }
 
 // takeProbe handles a frame if it is a probe or an echo.

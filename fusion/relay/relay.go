@@ -144,6 +144,7 @@ type Relay struct {
 	mu         sync.Mutex
 	letters    *queue.Letters
 	links      map[queue.LinkID]*openLink
+	streams    map[deviceName]*deviceStream
 	lastLinkID queue.LinkID
 	ctx        context.Context // the context of Run; nil before
 	stopped    bool
@@ -160,7 +161,7 @@ func New(cfg Config) *Relay {
 	return &Relay{
 		cfg: cfg, log: cfg.Log, wakeProposer: make(chan struct{}, 1), spaceFreed: make(chan struct{}, 1),
 		links: make(map[queue.LinkID]*openLink), fetch: newFetchState(), probes: make(map[uint64]awaitedProbe),
-		clockNotes: make(chan arrivedClockNote, maxClockNotes),
+		streams: make(map[deviceName]*deviceStream), clockNotes: make(chan arrivedClockNote, maxClockNotes),
 		letters: queue.NewLetters(queue.LettersConfig{Self: cfg.Self, Key: cfg.Key, Record: cfg.Record,
 			Borders: cfg.Borders, Came: logArrivals(cfg.Log), OpenEnvelope: envelope.Opener(cfg.Box)}),
 	}
@@ -178,6 +179,9 @@ func (r *Relay) Run(ctx context.Context, ready func(context.Context)) error {
 	r.running.Go(func() { r.followRecord(ctx) })
 	r.running.Go(func() { r.fetchAll(ctx) })
 	r.running.Go(func() { r.announceUnrecordedAlerts(ctx) })
+	if r.cfg.Box != nil && !r.cfg.Self.Terminal() {
+		r.running.Go(func() { r.handOutNetKeys(ctx) })
+	}
 	if r.cfg.Clocks != nil {
 		r.running.Go(func() { r.compareClocks(ctx) })
 	}
@@ -199,15 +203,15 @@ func (r *Relay) closeAll() {
 func (r *Relay) Up(l Link) { r.upWide(frameLink{l}, nil) }
 
 func (r *Relay) upWide(l wideLink, carries []fusion.Site) {
-	r.up(l, l.Profile(), carries, func(ctx context.Context, c *openLink) {
+	r.up(l, queue.LinkUp{Profile: l.Profile(), Carries: carries}, func(ctx context.Context, c *openLink) {
 		r.running.Go(func() { r.send(c, r.watched(c, l)) })
 		r.running.Go(func() { r.receive(ctx, c, l) })
 	})
 }
 
-// up takes over a link and starts run for it. p is the profile that the queues get, which differs from the
-// link's own for a thin link.
-func (r *Relay) up(l anyLink, p bearer.Profile, carries []fusion.Site, run func(context.Context, *openLink)) {
+// up takes over a link and starts run for it. in has what the queues are told of it; the profile of a thin link differs
+// there from the link's own.
+func (r *Relay) up(l anyLink, in queue.LinkUp, run func(context.Context, *openLink)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.ctx == nil || r.stopped {
@@ -215,12 +219,13 @@ func (r *Relay) up(l anyLink, p bearer.Profile, carries []fusion.Site, run func(
 		return
 	}
 	r.lastLinkID++
-	c := &openLink{anyLink: l, id: r.lastLinkID, toSend: make(chan queue.Send, 4), profile: l.Profile(), carries: carries,
+	c := &openLink{anyLink: l, id: r.lastLinkID, toSend: make(chan queue.Send, 4), profile: l.Profile(), carries: in.Carries,
 		dropsAdded: make(chan struct{}, 1),
 		probes:     thinProbes{toSend: make(chan uint64, 1), clockNotes: make(chan thinClockNote, 2)}}
 	r.links[c.id] = c
 	r.log.Info("a link to another site is up", "site", l.Neighbour(), "bearer", l.Profile().Name, "remote", l.Remote())
-	r.handleLocked(queue.LinkUp{Link: c.id, Neighbour: l.Neighbour(), Profile: p, Carries: carries})
+	in.Link, in.Neighbour = c.id, l.Neighbour()
+	r.handleLocked(in)
 	run(r.ctx, c)
 }
 
@@ -295,6 +300,9 @@ func (r *Relay) carryOut(out []queue.Output) {
 				r.onContent(x)
 			}
 		}
+	}
+	for _, d := range r.streams {
+		jobs.Poke(d.wake)
 	}
 	jobs.Poke(r.wakeProposer)
 }

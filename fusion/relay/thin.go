@@ -1,6 +1,7 @@
 package relay
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math/rand/v2"
@@ -77,20 +78,29 @@ func (r *Relay) upThin(l ThinLink) {
 	if station, is := l.(stationLink); is {
 		cfg.NetPacket = station.NetPacket()
 	}
-	codec := queue.ThinConfig{Self: r.cfg.Self, Neighbour: l.Neighbour(), Out: out, In: in, Record: r.cfg.Record,
-		Key: r.cfg.Key, Coder: r.cfg.Texts}
+	pair := thin.PairConfig{Self: r.cfg.Self, Neighbour: l.Neighbour(), Out: out, In: in, Clear: p.Clear,
+		Record: r.cfg.Record, Key: r.cfg.Key, Texts: r.cfg.Texts}
 	if r.isCutTerminal(l.Neighbour()) {
-		cfg.Codec = queue.NewThin(codec)
+		cfg.Pair = thin.NewPair(pair)
 		r.listenOnly(s, cfg)
 		return
 	}
-	codec.Dated, codec.Sealed = s.noteDate, s.logFrame
-	cfg.Tell, cfg.Codec = r.handle, queue.NewThin(codec)
+	pair.Dated, pair.Sent = s.noteDate, s.logFrame
+	s.pair = thin.NewPair(pair)
+	cfg.Tell, cfg.Pair = r.handle, s.pair
 	p.Packet, p.Bundles = p.Frame, true // a packet size marks the link as thin for the queue
-	r.up(l, p, nil, func(ctx context.Context, c *openLink) {
+	r.up(l, queue.LinkUp{Profile: p, Streams: cfg.Streams()}, func(ctx context.Context, c *openLink) {
 		cfg.Link = c.id
 		s.open, s.end = c, thin.New(cfg)
-		r.running.Go(func() { s.run(ctx) })
+		r.running.Go(func() {
+			if cfg.Streams() {
+				var leave func()
+				s.stream, leave = r.joinStream(s, thin.StreamLink{ID: c.id, Pair: s.pair, Profile: cfg.Profile,
+					Packet: cmp.Or(cfg.NetPacket, p.Frame)})
+				defer leave()
+			}
+			s.run(ctx)
+		})
 		if !r.cfg.Self.Terminal() && !l.Neighbour().Terminal() { // a terminal is switched off between missions
 			r.running.Go(func() { r.probeWhileIdle(ctx, c) })
 		}

@@ -21,7 +21,9 @@ type thinSession struct {
 	relay    *Relay
 	open     *openLink
 	link     ThinLink
+	pair     *thin.Pair
 	end      *thin.End
+	stream   *deviceStream // nil: the link's device has none
 	channels []*thinChannel
 	events   chan func() // from the goroutines that wait for the device
 	refused  bool        // see listenOnly
@@ -42,7 +44,7 @@ func (s *thinSession) run(ctx context.Context) {
 	defer s.relay.down(s.open)
 	defer cancel()
 	s.events = make(chan func())
-	s.listen(ctx, s.end.Pair, s.link.ReceivePacket)
+	s.listen(ctx, s.end.Direct, s.link.ReceivePacket)
 	if station, is := s.link.(stationLink); is {
 		s.listen(ctx, s.end.Net, station.ReceiveNet)
 	}
@@ -110,7 +112,7 @@ func (s *thinSession) transmit(ctx context.Context, c *thinChannel) time.Duratio
 		sendCtx, cancel := context.WithCancel(ctx)
 		c.cancelSend = cancel
 		s.relay.running.Go(func() {
-			err := s.sendPacket(sendCtx, p)
+			err := s.sendPacket(sendCtx, p.Level, p.Data, p.Net, false)
 			s.post(ctx, func() { s.handleResult(c, err) })
 		})
 	}
@@ -120,11 +122,20 @@ func (s *thinSession) transmit(ctx context.Context, c *thinChannel) time.Duratio
 	return untilNextEvent
 }
 
-func (s *thinSession) sendPacket(ctx context.Context, p *thin.Packet) error {
-	if l, is := s.link.(netLink); is && p.Net {
-		return l.SendNet(ctx, p.Level, p.Data, p.ToAll)
+func (s *thinSession) sendPacket(ctx context.Context, level fusion.Precedence, packet []byte, onNet, toAll bool) error {
+	if l, is := s.link.(netLink); is && (onNet || toAll) {
+		return l.SendNet(ctx, level, packet, toAll)
 	}
-	return s.link.SendPacket(ctx, p.Level, p.Data)
+	return s.link.SendPacket(ctx, level, packet)
+}
+
+// sendNote sends a frame that the queue doesn't know, in place of an earlier one with that number.
+func (s *thinSession) sendNote(number uint64, level fusion.Precedence, frame []byte) {
+	if d := s.stream; d != nil && s.pair.ReadsRecords() {
+		d.with(func() { d.stream.SendNote(s.open.id, number, level, frame) })
+	} else if err := s.end.SendNote(time.Now(), number, level, frame); err != nil {
+		s.relay.linkFailed(s.open, err)
+	}
 }
 
 func (s *thinSession) handleResult(c *thinChannel, err error) {
@@ -159,7 +170,9 @@ func (s *thinSession) dropTransfers() {
 	s.open.drops = nil
 	s.relay.mu.Unlock()
 	for _, transfer := range drops {
-		s.end.Drop(transfer)
+		if s.end.Drop(transfer); s.stream != nil {
+			s.stream.with(func() { s.stream.stream.DropNote(s.open.id, transfer) })
+		}
 	}
 }
 
@@ -177,15 +190,25 @@ func (s *thinSession) listen(ctx context.Context, c *thin.Channel, receive func(
 
 func (s *thinSession) handlePacket(c *thin.Channel, packet []byte) {
 	for _, f := range c.Receive(time.Now(), packet) {
-		if !s.refused && (s.takeProbe(f) || s.takeClockNote(f)) {
+		if s.takeNote(f) {
 			continue
 		}
-		if err := s.end.Take(f); err != nil {
+		notes, genuine, err := s.end.Take(f)
+		for _, n := range notes {
+			s.takeNote(n)
+		}
+		if err != nil {
 			s.relay.reject(fusion.ReasonOf(err))
 			s.relay.log.Debug("what came by a thin bearer is not taken", "site", s.link.Neighbour(), "octets", len(f),
 				"error", err)
-			continue
 		}
-		s.open.probes.noteHeard()
+		if genuine {
+			s.open.probes.noteHeard()
+		}
 	}
+}
+
+// takeNote handles a frame if it is a probe or a note about clocks, and reports whether it is.
+func (s *thinSession) takeNote(frame []byte) bool {
+	return !s.refused && (s.takeProbe(frame) || s.takeClockNote(frame))
 }

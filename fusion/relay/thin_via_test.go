@@ -5,9 +5,11 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/bearer"
 	"github.com/guantong-net/guantong/fusion/relay/compact"
 	"github.com/guantong-net/guantong/fusion/relay/compact/text"
 	"github.com/guantong-net/guantong/fusion/relay/queue"
+	"github.com/guantong-net/guantong/fusion/relay/thin"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
@@ -101,14 +103,19 @@ func FuzzThinMessage(f *testing.F) {
 	}
 	r := newRecord(&testing.T{}, 2, 1)
 	coder := text.NewCoder()
-	thin := queue.NewThin(queue.ThinConfig{Self: 2, Neighbour: 1, Out: out, In: in, Record: r, Key: siteKey(2), Coder: coder})
-	// The seeds begin with the header of queue.Thin, with various flags.
+	pair := thin.NewPair(thin.PairConfig{Self: 2, Neighbour: 1, Out: out, In: in, Record: r, Key: siteKey(2), Texts: coder})
+	end := thin.New(thin.Config{Profile: bearer.Profile{Period: time.Minute}, Pair: pair, Tell: func(queue.Input) {},
+		Clock: func() time.Time { return time.Unix(1_800_000_000, 0) }})
+	f.Add([]byte("\xf812345678records"))
+	f.Add([]byte("\xfc\x0a\xf812345678r\x06\xfb\x01\x01\x00r\x80"))
+	f.Add(append([]byte{0xf9}, make([]byte, 70)...))
+	// These begin with the header of a frame of release 0.4, with various flags.
 	f.Add([]byte{0xef})
 	f.Add([]byte("\xe3\x00\x00\x00\x01\x00\x00\x00\x01\x00\x00\x03frame"))
 	f.Add([]byte("\xee\x00\x00\x03\x00\x00\x02\x00\x00\x00\x01\x00\x00\x00\x01\x60\x00\x01\x01\x0012345678"))
 	f.Fuzz(func(t *testing.T, message []byte) {
-		if frame, err := thin.In(time.Unix(1_800_000_000, 0), message); err == nil {
-			t.Errorf("unauthenticated frame %x is accepted as %x", message, frame)
+		if _, genuine, _ := end.Take(message); genuine {
+			t.Errorf("unauthenticated frame %x is accepted", message)
 		}
 	})
 }

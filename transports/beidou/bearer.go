@@ -144,7 +144,7 @@ func (l *link) SendNet(ctx context.Context, level fusion.Precedence, packet []by
 	if toAll && l.peer.Subordinate {
 		return l.send(ctx, Message{To: l.card.Broadcast, Level: level, toAll: true}, packet)
 	}
-	return l.send(ctx, Message{To: l.peer.Card, Level: level, mayShare: l.peer.Subordinate}, packet)
+	return l.SendPacket(ctx, level, packet)
 }
 
 func (l *link) send(ctx context.Context, m Message, packet []byte) error {

@@ -19,7 +19,7 @@ func commandedCard(number uint32) peer.BeidouCard {
 		Broadcast: broadcastAddress}
 }
 
-func TestOneMessageServesSeveralSubordinateCards(t *testing.T) {
+func TestOnlyABroadcastServesSeveralSubordinateCards(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		sky := peer.NewBeidouSky(peer.BeidouSkyConfig{})
 		var peers []beidou.Peer
@@ -48,7 +48,7 @@ func TestOneMessageServesSeveralSubordinateCards(t *testing.T) {
 				}
 			}
 		}
-		if sent := len(sky.Log()); sent != 2 {
+		if sent := len(sky.Log()); sent != len(links)+1 {
 			t.Errorf("%d short messages", sent)
 		}
 	})

@@ -167,9 +167,6 @@ func (s *session) handleSent(q *queued, card Card) {
 	}
 	s.sizes.sent(s.lastAttempt)
 	s.signalChange() // a text may have found a smaller size
-	for _, x := range q.along {
-		s.complete(x, nil)
-	}
 	q.parts, q.tries = q.parts[1:], 0
 	if len(q.parts) == 0 {
 		s.complete(q, nil)
@@ -230,7 +227,7 @@ func (s *session) handleFeedback(f Feedback) {
 		}
 		s.recordSend(card)
 		if s.outbox.Remove(q) {
-			s.outbox.add(q)
+			s.outbox.Add(q.Level, q)
 		}
 		return
 	}

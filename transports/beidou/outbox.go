@@ -4,8 +4,6 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/relay/compact/post"
-	"github.com/guantong-net/guantong/transports/outbox"
 )
 
 // Message is a message to a card.
@@ -19,8 +17,7 @@ type Message struct {
 	// not block. May be nil.
 	Done func(error)
 
-	toAll    bool
-	mayShare bool // the packet may be a part of a broadcast
+	toAll bool
 }
 
 // The errors of Done and Send.
@@ -46,19 +43,4 @@ type queued struct {
 	// cancelled says that the message was taken back while the terminal had it. If the terminal didn't send
 	// it, it isn't repeated.
 	cancelled bool
-	along     []*queued // the packets that share its latest attempt
-}
-
-// waiting holds the messages until the card may send (a slot).
-type waiting struct{ outbox.Queue[*queued] }
-
-// add lets a packet for all overtake others, since it serves everybody. After a failed attempt it waits like them.
-func (w *waiting) add(q *queued) {
-	if !q.toAll || q.parts != nil {
-		w.Add(q.Level, q)
-		return
-	}
-	w.AddBefore(q.Level, q, func(x *queued) bool {
-		return x.Text == "" && (!x.toAll || (x.parts == nil && post.Standing(x.Packet) > post.Standing(q.Packet)))
-	})
 }

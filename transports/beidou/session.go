@@ -215,11 +215,11 @@ func (s *session) send(now time.Time) {
 	s.refusedAsEarly = nil
 	// Before writing: if the process dies in between, the card waits instead of sending too early.
 	s.recordSend(card)
-	to, payload := s.share(q, card)
+	payload := q.parts[0]
 	if q.envelope != nil { // only now: an app may take two parts with the same time for one
 		payload = q.envelope.wrap(payload, now)
 	}
-	s.request(card, to, s.codingOf(q), payload)
+	s.request(card, q.To, s.codingOf(q), payload)
 }
 
 // recordSend records that the card sends now.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/transports/capture"
+	"github.com/guantong-net/guantong/transports/outbox"
 )
 
 // Config configures a Terminal.
@@ -98,8 +99,8 @@ type Terminal struct {
 	reported    Card // as the terminal reports it; see usableCard
 	selfCheck   selfCheck
 	sizes       sizeFinder
-	outbox      waiting
-	inFlight    *queued // the message whose first part the terminal has, without an answer yet
+	outbox      outbox.Queue[*queued] // the messages that wait until the card may send (a slot)
+	inFlight    *queued               // the message whose first part the terminal has, without an answer yet
 	stopped     bool
 	noBroadcast bool                   // the system has refused a broadcast
 	links       map[Number]*link       // links to the peers, while it can send
@@ -157,7 +158,7 @@ func (t *Terminal) enqueue(q *queued) (evicted *queued, err error) {
 	if !fits {
 		return nil, ErrFull
 	}
-	t.outbox.add(q)
+	t.outbox.Add(q.Level, q)
 	t.wake()
 	return evicted, nil
 }

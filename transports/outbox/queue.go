@@ -43,17 +43,8 @@ func (q *Queue[T]) First() (none T) {
 
 // Add puts an item behind the others of its level. An unknown level counts as routine.
 func (q *Queue[T]) Add(level fusion.Precedence, x T) {
-	q.AddBefore(level, x, func(T) bool { return false })
-}
-
-// AddBefore is like Add, but puts the item before the first one of its level that yields.
-func (q *Queue[T]) AddBefore(level fusion.Precedence, x T, yields func(T) bool) {
 	items := &q.levels[min(level, fusion.Routine)]
-	at := slices.IndexFunc(*items, yields)
-	if at < 0 {
-		at = len(*items)
-	}
-	*items = slices.Insert(*items, at, x)
+	*items = append(*items, x)
 }
 
 // Remove removes an item, and reports whether it was there.

@@ -25,11 +25,9 @@ func wantOrder(t *testing.T, q *Queue[string], want string) {
 	}
 }
 
-func TestAnItemOvertakesOnlyWithinItsLevel(t *testing.T) {
+func TestItemsGoByLevelAndThenInOrder(t *testing.T) {
 	q := mixed()
 	wantOrder(t, q, "flash immediate old new")
-	q.AddBefore(fusion.Routine, "broadcast", func(x string) bool { return x != "old" })
-	wantOrder(t, q, "flash immediate old broadcast new")
 }
 
 func TestAnItemIsRemovedOnce(t *testing.T) {

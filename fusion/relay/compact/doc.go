@@ -1,5 +1,7 @@
 // Package compact encodes ops, acknowledgements, voids and bundles for thin bearers as frames of a few
-// octets. Fixed rules, similar to SCHC (RFC 8724), leave out what both ends know or can compute. A tag of 8
+// octets, which release 0.4 and field terminals read. Other sites get the records of package record.
+//
+// Fixed rules, similar to SCHC (RFC 8724), leave out what both ends know or can compute. A tag of 8
 // or 4 octets proves that the other site of the pair made the frame. Frames aren't encrypted: anybody who
 // hears one can read it.
 //
@@ -10,5 +12,5 @@
 // Below this package, link splits frames into fragments for slow byte paths, and post into packets for Beidou
 // cards, which may send only now and then. Package text codes texts, and report codes forms.
 //
-// The package does no I/O. The relay uses it through queue.Thin. See DESIGN.md.
+// The package does no I/O. The relay uses it through thin.Pair. See DESIGN.md.
 package compact

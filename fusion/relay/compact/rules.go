@@ -35,7 +35,7 @@ const (
 	ruleProbe    rule = 11 // a Probe
 	ruleClock    rule = 12 // a note about clocks
 	ruleDense    rule = 13 // any op for one site, with its payload in the code of package dense
-	// 14 marks queue.Thin's header before a frame, and 15 a packet of package post.
+	// 14 marks package thin's header before a frame, and 15 a packet of package post or of a stream.
 )
 
 // Only the low bits of an op's sequence number and time are sent. The receiver restores the high bits from

@@ -61,6 +61,10 @@ func (r rank) compare(s rank) int {
 		cmp.Compare(r.standing(), s.standing()), r.turn.Compare(s.turn))
 }
 
+func compareRanks(a, b *queuedLetter) int {
+	return cmp.Or(a.rank.compare(b.rank), cmp.Compare(a.order, b.order))
+}
+
 // topic is a claim's Subject (one call for help, or one sum) or a definition, on the way to one site.
 type topic struct {
 	dest fusion.Site
@@ -107,6 +111,9 @@ func (b *budget) admit(e *queuedLetter, l *link, now time.Time) {
 	if class == op.Help && !b.isNewCall(e) { // only the first letter about a call for help goes as help
 		class = op.Words
 	}
+	if class == op.News && c.Subject != "" && !b.hasCrossed(e) { // to this neighbour it is the call itself
+		class = op.Words
+	}
 	// A definition (such as a unit's name) normally waits for an op that needs it. If it is older than the link, that
 	// op may have crossed unnoticed and would never be shown, so the definition goes anyway.
 	if class == op.Later && c.Written != 0 && c.Written <= l.since.UnixMilli() {
@@ -129,6 +136,9 @@ func (b *budget) admit(e *queuedLetter, l *link, now time.Time) {
 		e.share = b.shareOf(e)
 		e.rank.turn = e.share.take(now, senderCost*l.profile.airTime(l.size(e)))
 	}
+	if c.Chat && e.rank.class == op.Help { // it has no words of distress, so orders and warnings pass it
+		e.rank.class, e.rank.lane = op.Words, flashLane
+	}
 	if c.Leads {
 		e.rank.turn = e.rank.turn.Add(-lead)
 	}
@@ -143,6 +153,12 @@ func (b *budget) isNewCall(e *queuedLetter) bool {
 	}
 	b.calls[t] = e
 	return true
+}
+
+// hasCrossed reports whether the destination has acknowledged the call for help that e brings news of.
+func (b *budget) hasCrossed(e *queuedLetter) bool {
+	first := b.calls[topic{e.Dest, e.claim.Subject}]
+	return first != nil && first.withdrawn && !first.givenUp
 }
 
 func (b *budget) shareOf(e *queuedLetter) *share {

@@ -142,6 +142,11 @@ func BundleID(x *op.Op, dest fusion.Site) bundle.ID {
 	return bundle.ID{Source: bundle.Site(x.Origin), Created: created}
 }
 
+// BundleOf puts a letter that has come by a thin link into a bundle.
+func BundleOf(now time.Time, self fusion.Site, letter []byte, c op.Content, dest fusion.Site) ([]byte, error) {
+	return wrapInBundle(now, self, letter, c, Key{Dest: dest, Author: op.Author(c)}, noHops)
+}
+
 // wrapInBundle puts a letter into a bundle. An op's bundle has the op's own time and number, so that every
 // node writes the same bundle every time.
 func wrapInBundle(now time.Time, self fusion.Site, letter []byte, c op.Content, k Key, hops uint8) ([]byte, error) {

@@ -128,7 +128,7 @@ func claimOf(v *state.View, o *op.Op, dest fusion.Site) (op.Claim, error) {
 		return claim, err
 	}
 	cargo, err := v.CargoOf(o)
-	claim.Item, claim.Octets = cargo.ID, frameOctets(o, cargo)
+	claim.Item, claim.Octets, claim.Copies = cargo.ID, recordOctets(o, cargo), len(o.Audience)
 	return claim, err
 }
 

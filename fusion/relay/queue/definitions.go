@@ -11,8 +11,9 @@ import (
 // definition tracks the ops that make one unit or group known at one destination, and the ops that need it to be shown
 // in full, as a text needs its sender's name. On a thin link a definition takes the rank of an op that needs it.
 type definition struct {
-	letters []*queuedLetter // the newest letters that bring the definition to each site
-	needers []*queuedLetter // the letters that need the definition
+	letters  []*queuedLetter // the newest letters that bring the definition to each site
+	needers  []*queuedLetter // the letters that need the definition
+	repeated bool            // a letter that repeats it has been acknowledged
 }
 
 type definitions map[topic]*definition
@@ -49,7 +50,7 @@ func (d *definition) rankOf(e *queuedLetter) rank {
 	r := e.ownRank
 	for _, needer := range d.needers {
 		if e.serves(needer) {
-			r = r.raisedTo(needer.rank)
+			r, e.claim.Readers = r.raisedTo(needer.rank), e.claim.Readers.Or(needer.claim.Readers)
 		}
 	}
 	return r
@@ -62,6 +63,30 @@ func (r rank) raisedTo(s rank) rank {
 	}
 	r.anyBearer = anyBearer
 	return r
+}
+
+// known says which of the definitions that a letter repeats are no longer on their way to its destination.
+func (all definitions) known(e *queuedLetter) op.Known {
+	if e.claim == nil || len(e.claim.Names) == 0 {
+		return op.Known{}
+	}
+	isOwed := func(name string) bool {
+		d := all[topic{e.Dest, name}]
+		return d != nil && !d.repeated && slices.ContainsFunc(d.letters, func(x *queuedLetter) bool { return x.serves(e) })
+	}
+	return op.Known{Sender: !isOwed(e.claim.Names[0]), Group: !slices.ContainsFunc(e.claim.Names[1:], isOwed)}
+}
+
+// noteArrived notes the definitions that an acknowledged letter has repeated.
+func (all definitions) noteArrived(e *queuedLetter) {
+	if e.claim == nil || e.left.at.IsZero() {
+		return
+	}
+	for _, name := range e.claim.Names {
+		if d := all[topic{e.Dest, name}]; d != nil {
+			d.repeated = true
+		}
+	}
 }
 
 // forget drops withdrawn letters. Withdrawn needers stay while their definition is owed, since they set its rank.
@@ -85,6 +110,7 @@ func (m *Machine) pullDefinitions(e *queuedLetter) {
 		d.needers = append(d.needers, e)
 		for _, x := range d.letters {
 			if x.serves(e) {
+				x.claim.Readers = x.claim.Readers.Or(e.claim.Readers) // they may know whose words they read
 				m.setRank(x, x.rank.raisedTo(e.rank))
 			}
 		}

@@ -55,7 +55,7 @@ func (in cameRound) apply(m *Machine) {
 func (m *Machine) hurry(changed func(dest fusion.Site) bool) {
 	for _, e := range m.letters {
 		if e.waitsForThin && !e.detoured && e.urgent() && changed(e.Dest) {
-			e.retryAt, e.waitsForThin, e.early = time.Time{}, false, false
+			e.retryAt, e.waitsForThin = time.Time{}, false
 		}
 	}
 }
@@ -122,12 +122,20 @@ func (m *Machine) avoids(l *link, e *queuedLetter, detour fusion.Site) bool {
 
 // isHopeless reports whether a letter was repeated in vain, and would hold up others on a shared device.
 func (m *Machine) isHopeless(e *queuedLetter) bool {
-	if e.tries < hopelessTries || e.rank.class == op.Help {
+	direct := func(l *link) bool { return l.neighbour == e.Dest }
+	if e.tries == 0 || len(m.routes.via(e.Dest)) > 0 {
 		return false
 	}
-	return !slices.ContainsFunc(m.links, func(l *link) bool {
-		return l.neighbour == e.Dest && (!m.unanswered(l) || !m.isShared(l))
-	}) && len(m.routes.via(e.Dest)) == 0
+	worthATry := func(l *link) bool {
+		if m.isHub(l) && m.seemsDead(l) { // a hub only passes calls for help on, and its other neighbours have them
+			return false
+		}
+		return e.tries < hopelessTries || e.rank.class == op.Help || !m.unanswered(l) || !m.isShared(l)
+	}
+	if !slices.ContainsFunc(m.links, direct) {
+		return e.tries >= hopelessTries && e.rank.class != op.Help
+	}
+	return !slices.ContainsFunc(m.links, func(l *link) bool { return direct(l) && worthATry(l) })
 }
 
 // isUnlikely reports whether a letter serves only sites that are probably dead.

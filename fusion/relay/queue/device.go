@@ -9,20 +9,14 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/op"
 )
 
-// The links of one Beidou card or radio share its air time. An op for several of their neighbours can go "to all": in
-// one signed broadcast. See "One device, many neighbours" in fusion/relay/THIN.md.
+// The links of one Beidou card or radio share its air time, so their queues make one line. See "One stream for each
+// device" in fusion/relay/THIN.md.
 
 const (
-	minRiders   = 2 // for fewer, the signature costs more than the copies
 	netSumPause = 2 * time.Minute
-	maxToAll    = 3 << 10 // octets of a letter; the smallest packets have room for that
+	// hubLinks is how many neighbours make a card a hub, whose slots are too scarce for prompt acknowledgements.
+	hubLinks = 4
 )
-
-// rider is another link's letter with the same op, which a transmission to all serves too.
-type rider struct {
-	link   *link
-	letter *queuedLetter
-}
 
 // sameDevice yields a link and those that share its device.
 func (m *Machine) sameDevice(l *link) iter.Seq[*link] {
@@ -39,70 +33,93 @@ func (m *Machine) sameDevice(l *link) iter.Seq[*link] {
 	}
 }
 
-func (m *Machine) readsSigned(s fusion.Site) bool {
-	return m.cfg.ReadsSigned != nil && m.cfg.ReadsSigned(s)
+func (m *Machine) linksOfDevice(l *link) (n int) {
+	for range m.sameDevice(l) {
+		n++
+	}
+	return n
 }
 
-// backlogBefore returns the octets that a link's device sends before a letter. The copies of an op that can go to
-// all count once.
-func (m *Machine) backlogBefore(l *link, e *queuedLetter) (octets int64) {
-	level := l.level(e)
-	for x := range m.sameDevice(l) {
-		if octets += x.octetsBefore(level); x != l && l.mayGoToAll(e) && x.copyOf(e, level) != nil {
-			octets -= x.size(e)
+func (m *Machine) isShared(l *link) bool { return m.linksOfDevice(l) > 1 }
+func (m *Machine) isHub(l *link) bool    { return l.profile.Period > 0 && m.linksOfDevice(l) >= hubLinks }
+
+// placed is a letter in a link's part of the line.
+type placed struct {
+	link   *link
+	letter *queuedLetter
+	isCopy bool
+}
+
+// inLine is a letter in a device's line, with the same op's letters for other links if a broadcast can serve them all.
+type inLine struct {
+	all  []placed
+	lane fusion.Precedence
+}
+
+func (x inLine) first() *queuedLetter { return x.all[0].letter }
+
+// line returns the head of the line of some links of a device, in the order in which it goes. Its cost doesn't depend
+// on how much waits behind that.
+func (m *Machine) line(links []*link, limit int) (line []inLine) {
+	for lane := fusion.Precedence(0); lane <= lastLane && len(line) < limit; lane++ {
+		var found []placed
+		for _, l := range links {
+			if lane != lastLane || !m.isLeftOut(l) {
+				found = l.appendLane(found, lane, limit-len(line))
+			}
 		}
-	}
-	return octets
-}
-
-func (l *link) mayGoToAll(e *queuedLetter) bool {
-	return l.profile.Broadcast && !l.hearing.Silent && e.Dest == l.neighbour && !e.Op.IsZero() && e.Size <= maxToAll
-}
-
-// copyOf finds a queued letter with the same op that can go to all, or returns nil.
-func (l *link) copyOf(e *queuedLetter, level fusion.Precedence) *queuedLetter {
-	for _, x := range slices.Backward(l.queue[level]) {
-		if x.letter.Op == e.Op && x.stillQueued() && l.mayGoToAll(x.letter) {
-			return x.letter
-		}
-	}
-	return nil
-}
-
-// takeRiders takes the other copies of a transfer's op out of their queues, if one transmission is cheaper.
-func (m *Machine) takeRiders(l *link, t *outgoing) {
-	if !l.mayGoToAll(t.letter) || !m.readsSigned(l.neighbour) {
-		return
-	}
-	var riders []rider
-	for x := range m.sameDevice(l) {
-		for level := range levels {
-			if e := x.copyOf(t.letter, fusion.Precedence(level)); e != nil && m.readsSigned(x.neighbour) {
-				riders = append(riders, rider{x, e})
+		slices.SortStableFunc(found, func(a, b placed) int { return a.letter.rank.compare(b.letter.rank) })
+		places := make(map[fusion.ID]int)
+		for _, p := range found {
+			shared := p.link.mayBroadcast(p.letter)
+			if i, there := places[p.letter.Op]; there && shared {
+				line[i].all = append(line[i].all, p)
+			} else if len(line) < limit {
+				if line = append(line, inLine{[]placed{p}, lane}); shared {
+					places[p.letter.Op] = len(line) - 1
+				}
 			}
 		}
 	}
-	if len(riders) < minRiders {
-		return
-	}
-	t.riders = riders
-	for _, r := range riders {
-		x, e := r.link, r.letter
-		x.queue[x.level(e)] = slices.DeleteFunc(x.queue[x.level(e)], func(y queueEntry) bool { return y.letter == e })
-		x.queued[x.level(e)].add(-1, x.size(e))
-		e.queuedOn, e.activeOn, e.ridesOn = without(e.queuedOn, x), append(e.activeOn, x), l
-	}
+	return line
 }
 
-// cameToAll is the input that says that a link has brought a letter for several sites.
-type cameToAll struct{ link LinkID }
+// appendLane appends a lane's copies, and its first letters.
+func (l *link) appendLane(found []placed, lane fusion.Precedence, limit int) []placed {
+	for _, c := range l.copies {
+		if c.wanted() && c.lane() == lane {
+			found = append(found, placed{l, c.letter, true})
+		}
+	}
+	for _, x := range l.queue[lane] {
+		if limit > 0 && x.stillQueued() {
+			found, limit = append(found, placed{l, x.letter, false}), limit-1
+		} else if limit == 0 {
+			break
+		}
+	}
+	return found
+}
 
-func (in cameToAll) apply(m *Machine) { m.link(in.link).broadcastAt = m.now }
+// mayBroadcast reports whether a letter may share a transmission with the same op's letters for other neighbours.
+func (l *link) mayBroadcast(e *queuedLetter) bool {
+	return l.streams && l.profile.Broadcast && e.Dest == l.neighbour && !e.Op.IsZero() &&
+		e.claim != nil && e.claim.Copies > 1
+}
 
-// wanted reports whether any receiver still lacks a transfer.
-func (t *outgoing) wanted() bool {
-	return !(t.letter.withdrawn || t.recalled) ||
-		slices.ContainsFunc(t.riders, func(r rider) bool { return !r.letter.withdrawn })
+// backlogBefore returns the octets that a link's device sends before a letter. The other links' part of a broadcast is
+// left out, since this link has it too.
+func (m *Machine) backlogBefore(l *link, e *queuedLetter) (octets int64) {
+	level := l.level(e)
+	for x := range m.sameDevice(l) {
+		octets += x.octetsBefore(level)
+		for _, shared := range x.broadcastOctets[:level+1] {
+			if x != l {
+				octets -= shared
+			}
+		}
+	}
+	return octets
 }
 
 // noteProgress keeps a link from counting as stalled while its card or net serves the others.
@@ -113,8 +130,6 @@ func (m *Machine) noteProgress(l *link) {
 		}
 	}
 }
-
-func (m *Machine) isShared(l *link) bool { return len(slices.Collect(m.sameDevice(l))) > 1 }
 
 // isIdleAck reports whether a letter is an acknowledgement that must wait until a shared device is idle. Otherwise the
 // acknowledgements for twenty neighbours would leave no time for people's messages.
@@ -130,4 +145,8 @@ func (m *Machine) sumPause(l *link) time.Duration {
 		return max(l.profile.pause(), netSumPause)
 	}
 	return l.profile.pause()
+}
+
+func (m *Machine) readsSigned(s fusion.Site) bool {
+	return m.cfg.ReadsSigned != nil && m.cfg.ReadsSigned(s)
 }

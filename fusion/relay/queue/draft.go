@@ -43,7 +43,8 @@ func Drafts(before, after *state.View, neighbours []fusion.Site) (drafts []Draft
 			}
 			if t := o.Inside().Type; !x.FastOnly && (t == op.MessageSent || t == op.MailSent) {
 				key := Key{Dest: dest, Kind: op.OpLetter, Author: self.Number}
-				claim.For, claim.Needs = tree.Set{}, nil // only definitions need them, and a draft goes to other nodes
+				// An estimate needs none of these, and a draft goes to other nodes.
+				claim.For, claim.Readers, claim.Needs, claim.Names = tree.Set{}, tree.Set{}, nil, nil
 				drafts = append(drafts, Draft{Letter{Key: key, Precedence: x.Precedence, Size: x.Size}, claim})
 			}
 		}

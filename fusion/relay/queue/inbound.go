@@ -109,9 +109,6 @@ func (q *Letters) handleArrived(a Arrived) {
 	q.batchOf(a.Neighbour).add(x)
 	if l := q.machine.link(a.Link); l != nil {
 		q.reportArrival(x, l.profile.Name)
-		if o, isOp := x.content.(*op.Op); isOp && l.profile.Period > 0 && len(o.Audience) > minRiders {
-			q.feed(cameToAll{l.id})
-		}
 	}
 }
 
@@ -229,7 +226,7 @@ func (q *Letters) checkLetter(dest fusion.Site, data []byte, x *arrival) (reason
 	if err != nil {
 		return fusion.ReasonOf(err), errors.Is(err, op.ErrVoucher) && q.mayBeVouchedLater(x.letter.Data)
 	}
-	if sequenceAt(x.content, x.letter.Dest) == 0 {
+	if !op.IsFor(x.content, x.letter.Dest) {
 		return "letter_not_for_it", false
 	}
 	return "", false
@@ -290,24 +287,6 @@ func (q *Letters) openTransit(b *bundle.Bundle, x *arrival) (reason string, late
 	}
 	x.letter.Hops = uint8(hops) + 1
 	return "", false
-}
-
-// sequenceAt returns an op's number at a destination, or 0 if the letter isn't for that site. Voids and
-// acknowledgements have no number, and count as 1.
-func sequenceAt(c op.Content, dest fusion.Site) uint64 {
-	switch c := c.(type) {
-	case *op.Op:
-		return c.SequenceAt(dest)
-	case *op.Void:
-		if c.Dest == dest {
-			return 1
-		}
-	case *op.Ack:
-		if c.Origin == dest {
-			return 1
-		}
-	}
-	return 0
 }
 
 func (q *Letters) keyOf(s fusion.Site) ed25519.PublicKey {
@@ -375,7 +354,7 @@ func (q *Letters) confirmTaken(x arrival) { q.feed(Taken{Link: x.link, Transfer:
 // sent.
 func (q *Letters) acknowledgeContent(c op.Content, resend bool) {
 	s, ok := streamOf(c)
-	if !ok || sequenceAt(c, q.cfg.Self) == 0 {
+	if !ok || !op.IsFor(c, q.cfg.Self) {
 		return
 	}
 	in, err := state.Look(q.cfg.Record, func(v *state.View) (ledger.Inbox, error) { return v.Inbox(s.site, s.incarnation) })

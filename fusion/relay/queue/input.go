@@ -63,6 +63,8 @@ type (
 		Profile   bearer.Profile
 		// For a foreign node: the sites that it brings bundles to; none: it only sends to us.
 		Carries []fusion.Site
+		// Streams says that the link's device has a stream, which serves it if the neighbour's release reads that.
+		Streams bool
 	}
 	// Weather reports a link's present rate and delay. Delivery estimates use them at once; the choice of
 	// bearers follows once they are clearly worse, or clearly better for a while.
@@ -136,7 +138,6 @@ type (
 		Data   []byte // the frame; nil: Bundle is used instead
 		Bundle bearer.Bundle
 		Urgent bool // Data is part of a flash letter, or a more urgent one
-		ToAll  bool // Bundle is for all that hear the device
 	}
 	// Arrived is a complete bundle from a neighbour. It is answered by Taken or Reject.
 	Arrived struct {

@@ -109,7 +109,11 @@ func NewLetters(cfg LettersConfig) *Letters {
 	q.locations = locations.NewInbox(cfg.Self, q.rejected)
 	q.machine = New(Config{Self: cfg.Self, Load: q.Bundle, LoadLetter: q.letter, Claim: q.claim,
 		WriteFileMessage: q.writeFileMessage,
-		ReadsSigned:      func(s fusion.Site) bool { return readsSigned(cfg.Record, s) }})
+		ReadsRecords:     func(s fusion.Site) bool { return ReadsRecords(cfg.Record, s) },
+		ReadsSigned: func(s fusion.Site) bool {
+			reads, _ := state.Find(cfg.Record, (*state.View).ReadsDenseFrames, s)
+			return reads
+		}})
 	return q
 }
 
@@ -229,6 +233,14 @@ func (q *Letters) read(v *state.View) ([]Input, error) {
 	}
 	for _, p := range peers {
 		inputs = append(inputs, q.noteIncarnation(p.Site, q.peers[p.Site].Incarnation, p.Incarnation)...)
+	}
+	for _, l := range q.machine.links {
+		if !l.canStream {
+			continue
+		}
+		if reads, err := v.ReadsRecords(l.neighbour); err == nil && reads != l.streams {
+			inputs = append(inputs, streamChanged{l.id, reads})
+		}
 	}
 	routes, routesErr := q.readRoutes(v, peers)
 	inputs = append(inputs, routes...)

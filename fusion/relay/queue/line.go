@@ -25,29 +25,43 @@ type LineItem struct {
 // excerptRunes limits the text of a LineItem.
 const excerptRunes = 60
 
-// wordsOnThinLinks lists the letters of the classes op.Help and op.Words that depend on a thin link, the newest first.
-func (m *Machine) wordsOnThinLinks() (all []*queuedLetter) {
+// firstWords returns the first letters of people's words that depend on a thin link, in some order, and counts them
+// all. It sorts only those that it returns, since a backlog may have thousands.
+func (m *Machine) firstWords(limit int, compare func(a, b *queuedLetter) int) (first []*queuedLetter, all int) {
+	type way struct{ dest, from fusion.Site }
+	depends := make(map[way]bool)
 	for _, e := range m.letters {
-		if e.claim != nil && e.claim.Class <= op.Words && m.dependsOnThin(e) {
-			all = append(all, e)
+		if e.claim == nil || e.claim.Class > op.News || e.handedTo != 0 {
+			continue
+		}
+		thin, known := depends[way{e.Dest, e.From}]
+		if !known || m.routes.Tree.Next.Get(e.Dest) != e.Dest { // on a detour each letter may have its own way
+			thin = m.dependsOnThin(e)
+			depends[way{e.Dest, e.From}] = thin
+		}
+		if !thin {
+			continue
+		}
+		if all++; len(first) < limit || compare(e, first[limit-1]) < 0 {
+			at, _ := slices.BinarySearchFunc(first, e, compare)
+			first = slices.Insert(first, at, e)[:min(len(first)+1, limit)]
 		}
 	}
-	slices.SortFunc(all, func(a, b *queuedLetter) int { return cmp.Compare(b.order, a.order) })
-	return all
+	return first, all
 }
 
 // Line lists the first limit letters by rank, and all that a dispatcher has moved. more counts the others.
 func (q *Letters) Line(limit int) (items []LineItem, more int, err error) {
 	m := q.machine
-	all := m.wordsOnThinLinks()
-	slices.SortFunc(all, func(a, b *queuedLetter) int {
-		return cmp.Or(a.rank.compare(b.rank), cmp.Compare(a.order, b.order))
-	})
+	shown, all := m.firstWords(limit, compareRanks)
+	for _, move := range m.budget.moves {
+		if e := m.letters[move.Key]; e != nil && e.isMovable() && m.dependsOnThin(e) && !slices.Contains(shown, e) {
+			shown = append(shown, e)
+		}
+	}
 	err = q.cfg.Record.View(func(v *state.View) error {
-		for i, e := range all {
-			if moved, _ := m.moveOf(e); i >= limit && moved == "" {
-				more++
-			} else if x, err := q.lineItem(v, e); err == nil {
+		for _, e := range shown {
+			if x, err := q.lineItem(v, e); err == nil {
 				items = append(items, x)
 			} else if fusion.FaultOf(err) != fusion.NotFound { // else it has just been acknowledged
 				return err
@@ -55,7 +69,7 @@ func (q *Letters) Line(limit int) (items []LineItem, more int, err error) {
 		}
 		return nil
 	})
-	return items, more, err
+	return items, all - len(shown), err
 }
 
 func (q *Letters) lineItem(v *state.View, e *queuedLetter) (LineItem, error) {
@@ -68,7 +82,7 @@ func (q *Letters) lineItem(v *state.View, e *queuedLetter) (LineItem, error) {
 		c.Text = string(text[:excerptRunes]) + "…"
 	}
 	x := LineItem{Dest: e.Dest, Op: o.ID, Cargo: c, Precedence: e.Precedence, Way: q.machine.thinWay(e),
-		Help: e.isAboutHelp() || c.Kind == "alert", Begun: len(e.activeOn) > 0}
+		Help: e.isAboutHelp() || c.Kind == "alert", Begun: len(e.activeOn) > 0 || e.piecesLeft > 0}
 	x.Movable = e.isMovable() && !x.Help && c.Kind != "other" && e.Author == q.cfg.Self
 	x.Moved, _ = q.machine.moveOf(e)
 	return x, err
@@ -86,8 +100,8 @@ type Stage struct {
 
 // Stages lists the newest letters with people's words that depend on a thin link.
 func (m *Machine) Stages(limit int) (list []Stage) {
-	all := m.wordsOnThinLinks()
-	for _, e := range all[:min(len(all), limit)] {
+	newest, _ := m.firstWords(limit, func(a, b *queuedLetter) int { return cmp.Compare(b.order, a.order) })
+	for _, e := range newest {
 		held := m.held(e)
 		list = append(list, Stage{e.Dest, e.claim.Item, held != "", !e.left.at.IsZero(), held == HeldByDispatcher})
 	}

@@ -28,6 +28,8 @@ type Config struct {
 	Claim func(Key) (op.Claim, error)
 	// ReadsSigned reports whether a neighbour knows signed frames on thin links. If it is nil, none does.
 	ReadsSigned func(fusion.Site) bool
+	// ReadsRecords reports whether a neighbour reads a stream's packets. If it is nil, none does.
+	ReadsRecords func(fusion.Site) bool
 	// WriteFileMessage writes the bundle of a FileMessage. If it is nil, contents go in frames only.
 	WriteFileMessage func(to fusion.Site, x FileMessage) ([]byte, error)
 }
@@ -68,12 +70,12 @@ type queuedLetter struct {
 	refusals int    // consecutive answers of "later"
 	lostOn   LinkID // the link of a Beidou card that last sent it without an acknowledgement; 0: none
 
-	detoured  bool      // it was last sent to another site than its destination
-	detours   int       // how often it was sent by a detour
-	early     bool      // its next copy is that of repeatEarly
-	overdueAt time.Time // its retryAt without that copy
-	yields    bool      // it takes the last lane of thin links; changes only while it is in no queue
-	ridesOn   *link     // the link that last took it as a rider
+	detoured   bool // it was last sent to another site than its destination
+	detours    int  // how often it was sent by a detour
+	early      bool // a card without a stream copies it soon: see countTry
+	yields     bool // it takes the last lane of thin links; changes only while it is in no queue
+	offeredAt  time.Time
+	piecesLeft int // the packets that a stream still needs for it; 0: it hasn't begun
 
 	claim   *op.Claim // nil until a thin link could carry it
 	rank    rank      // changes only while it is in no queue
@@ -109,7 +111,6 @@ type outgoing struct {
 	bare   bool      // data is a letter without a bundle
 	began  bool      // its first frame was sent
 	sentAt time.Time // when all of it was sent
-	riders []rider
 
 	recalled bool // a dispatcher has left its letter for a fast link
 }
@@ -131,17 +132,18 @@ type link struct {
 	betterSince          time.Time     // since when profile is clearly better than routingProfile; zero: it isn't
 	carries              []fusion.Site // for a foreign node: the sites that it reaches
 	since                time.Time
-	ready                bool      // the neighbour's first frame (Hello) has come, or none is expected
-	readsLetterFrames    bool      // the neighbour has said so
-	readsDeflated        bool      // likewise
-	alone                bool      // the neighbour's node has no quorum
-	minority             bool      // it is alone, and the rest of its site lives: see updateMinorities
-	mute                 bool      // see Mute
-	hasRoom              bool      // it can take a frame
-	fullLevels           int       // how many of the least urgent levels have no room even so
-	ackPausedUntil       time.Time // thin: no separate acknowledgement before this time
-	heardAt              time.Time // thin: when something last came by it
-	ackOverdue           bool      // thin: an acknowledgement is overdue since heardAt
+	ready                bool            // the neighbour's first frame (Hello) has come, or none is expected
+	readsLetterFrames    bool            // the neighbour has said so
+	readsDeflated        bool            // likewise
+	alone                bool            // the neighbour's node has no quorum
+	minority             bool            // it is alone, and the rest of its site lives: see updateMinorities
+	mute                 bool            // see Mute
+	hasRoom              bool            // it can take a frame
+	fullLevels           int             // how many of the least urgent levels have no room even so
+	ackPausedUntil       time.Time       // thin: no separate acknowledgement before this time
+	pausedAcks           []*queuedLetter // those that wait for that time, or for a letter that takes them along
+	heardAt              time.Time       // thin: when something last came by it
+	ackOverdue           bool            // thin: an acknowledgement is overdue since heardAt
 	locations            linkLocations
 	controlFrames        []*frame
 	queue                [levels][]queueEntry
@@ -158,13 +160,19 @@ type link struct {
 	unansweredChunks     map[uint64]bool      // bundles with pieces of contents that have no answer yet
 	recordingPausedUntil time.Time            // no more of a recording is sent before this time
 
-	progressAt  time.Time     // when a transfer was last taken or left a thin link, or sent got its first one
-	stall       time.Duration // thin: for how long its transfers are overdue; see updateStall
-	lossAt      time.Time     // a card: when an acknowledgement was last overdue
-	broadcastAt time.Time     // a card: when it last brought a letter that was sent to all
-	hearing     bearer.Hearing
-	onNet       bool      // a radio net confirms its packets
-	leftAt      time.Time // thin: when a letter last left it
+	progressAt time.Time     // when a transfer was last taken or left a thin link, or sent got its first one
+	stall      time.Duration // thin: for how long its transfers are overdue; see updateStall
+	hearing    bearer.Hearing
+	onNet      bool      // a radio net confirms its packets
+	leftAt     time.Time // thin: when a letter last left it
+
+	canStream       bool         // see LinkUp.Streams
+	streams         bool         // its device's stream sends its letters: see Slot
+	acks            []queueEntry // a stream keeps acknowledgements out of the lanes, since they only ride along
+	acksSince       time.Time    // since when one has been waiting
+	copies          []plannedCopy
+	broadcastOctets [levels]int64 // of queued, those that a broadcast can carry
+	probeAt         time.Time     // see isLeftOut
 }
 
 // Machine holds the queues and links of one node. Not safe for concurrent use.
@@ -193,6 +201,7 @@ type Machine struct {
 	brokenLinks      uint64
 	budget           budget
 	definitions      definitions
+	lines            map[*link][]inLine // see deviceLine; by a device's first link
 }
 
 // New makes a Machine without letters and links.
@@ -201,6 +210,7 @@ func New(cfg Config) *Machine {
 		cfg:            cfg,
 		budget:         newBudget(),
 		definitions:    definitions{},
+		lines:          make(map[*link][]inLine),
 		letters:        make(map[Key]*queuedLetter),
 		waiting:        make(map[fusion.Site][levels]Queue),
 		cameBy:         make(map[fusion.Site]fusion.Site),
@@ -220,6 +230,7 @@ func (m *Machine) Handle(now time.Time, in Input) []Output {
 		m.now = now
 	}
 	m.out = m.out[:0]
+	clear(m.lines)
 	if m.now.Sub(m.scannedAt) >= scanEvery {
 		// Forget before the input: it may give up an op whose replacement comes next, and needs the same entries.
 		m.budget.forget(m.now)
@@ -258,7 +269,7 @@ func (in Offer) apply(m *Machine) {
 		m.withdraw(old)
 	}
 	m.lastOrder++
-	e := &queuedLetter{Letter: in.Letter, order: m.lastOrder, rank: newRank(op.Words, in.Letter, m.now)}
+	e := &queuedLetter{Letter: in.Letter, order: m.lastOrder, rank: newRank(op.Words, in.Letter, m.now), offeredAt: m.now}
 	if e.FastOnly {
 		e.rank = newRank(op.Later, in.Letter, m.now)
 	}
@@ -273,6 +284,7 @@ func (in Offer) apply(m *Machine) {
 func (in Withdraw) apply(m *Machine) {
 	if e, ok := m.letters[in.Key]; ok {
 		m.withdraw(e)
+		m.definitions.noteArrived(e)
 		m.repeatPassedOver(e)
 	}
 }
@@ -302,7 +314,7 @@ func (m *Machine) withdraw(e *queuedLetter) {
 // unqueue removes a letter from all queues. Transfers that have begun go on.
 func (m *Machine) unqueue(e *queuedLetter) {
 	for _, l := range e.queuedOn {
-		l.queued[l.level(e)].add(-1, l.size(e))
+		l.count(-1, e)
 	}
 	e.queuedOn = nil
 	e.generation++
@@ -316,15 +328,21 @@ func (m *Machine) enqueue(e *queuedLetter) {
 		defer m.pullDefinitions(e)
 	}
 	// A letter that is unlikely to be of use goes last on thin links.
-	e.yields = (e.early && e.rank.class != op.Help) || m.isHopeless(e) || m.isUnlikely(e) || m.isIdleAck(e)
+	e.yields = m.isHopeless(e) || m.isUnlikely(e) || m.isIdleAck(e)
 	e.decision = m.decide(e)
 	for _, c := range e.decision.Chosen {
 		if l := m.link(c.Link); c.Link != 0 && l != nil && !slices.Contains(e.activeOn, l) { // link 0: only planned
 			if until := m.pausedUntil(l, e); m.now.Before(until) {
-				e.retryAt, e.waitsForThin = until, true
+				if e.retryAt, e.waitsForThin = until, true; e.Kind == op.AckLetter {
+					l.pausedAcks = append(slices.DeleteFunc(l.pausedAcks, func(x *queuedLetter) bool {
+						return x.withdrawn || x == e
+					}), e)
+				}
 				continue
 			}
-			l.enqueue(e)
+			if l.enqueue(e); len(l.acks) > 0 && l.acksSince.IsZero() {
+				l.acksSince = m.now
+			}
 		}
 	}
 	m.copyToAlone(e)
@@ -332,15 +350,27 @@ func (m *Machine) enqueue(e *queuedLetter) {
 
 // enqueue adds a letter to the link's queue.
 func (l *link) enqueue(e *queuedLetter) {
-	level := l.level(e)
+	entry, level := queueEntry{e, e.generation, e.rank}, l.level(e)
+	l.count(1, e)
+	e.queuedOn = append(e.queuedOn, l)
+	if l.streams && e.Kind == op.AckLetter {
+		l.acks = append(l.acks, entry)
+		return
+	}
 	queue := l.queue[level]
 	at := len(queue)
 	if l.profile.isThin() {
+		l.dropCopies(e)
 		at = sort.Search(at, func(i int) bool { return queue[i].rank.compare(e.rank) > 0 })
 	}
-	l.queue[level] = slices.Insert(queue, at, queueEntry{e, e.generation, e.rank})
-	l.queued[level].add(1, l.size(e))
-	e.queuedOn = append(e.queuedOn, l)
+	l.queue[level] = slices.Insert(queue, at, entry)
+}
+
+// count adds a letter to the link's totals (n = 1), or takes it off (-1).
+func (l *link) count(n int, e *queuedLetter) {
+	if l.queued[l.level(e)].add(n, l.size(e)); l.mayBroadcast(e) {
+		l.broadcastOctets[l.level(e)] += int64(n) * l.size(e)
+	}
 }
 
 // requeue chooses bearers again, in the original order, for everything that is neither being sent nor with a
@@ -356,7 +386,7 @@ func (m *Machine) requeue() {
 		}
 	}
 	for _, l := range m.links {
-		l.queue, l.queued = [levels][]queueEntry{}, [levels]Queue{}
+		l.queue, l.queued, l.acks = [levels][]queueEntry{}, [levels]Queue{}, nil
 	}
 	slices.SortFunc(all, func(a, b *queuedLetter) int { return cmp.Compare(a.order, b.order) })
 	for _, e := range all {
@@ -404,6 +434,8 @@ func (in LinkUp) apply(m *Machine) {
 		ready: p.dataOnly(), sent: make(map[uint64]*outgoing), peerPartials: make(map[Digest]uint64),
 		incoming:  make(map[uint64]*incoming),
 		downloads: make(map[uint64]*download), unansweredChunks: make(map[uint64]bool)}
+	l.canStream, l.streams = in.Streams, in.Streams && m.cfg.ReadsRecords != nil && m.cfg.ReadsRecords(in.Neighbour)
+	l.progressAt = m.now
 	m.links = append(m.links, l)
 	slices.SortFunc(m.links, func(a, b *link) int { return cmp.Compare(a.id, b.id) })
 	switch {
@@ -479,9 +511,6 @@ func (in LinkDown) apply(m *Machine) {
 // endTransfer notes that a link no longer carries a letter.
 func (l *link) endTransfer(t *outgoing) {
 	t.letter.activeOn = without(t.letter.activeOn, l)
-	for _, r := range t.riders {
-		r.letter.activeOn = without(r.letter.activeOn, r.link)
-	}
 	delete(l.sent, t.number)
 	if l.current[t.level] == t {
 		l.current[t.level] = nil
@@ -524,9 +553,6 @@ func (m *Machine) scan() {
 		switch {
 		case !e.Ends.IsZero() && !m.now.Before(e.Ends):
 			m.withdraw(e) // the record gives it up, and tells its sender
-		case e.early && len(e.queuedOn) > 0 && !m.now.Before(e.overdueAt): // the card has had no idle time
-			e.early = false
-			due = append(due, e)
 		case !e.retryAt.IsZero() && !m.now.Before(e.retryAt) && m.noteOverdue(e):
 			e.handedTo = 0
 			due = append(due, e)
@@ -539,6 +565,9 @@ func (m *Machine) scan() {
 	m.retryPulls() // repeats overdue requests for contents
 	changed := false
 	for _, l := range m.links {
+		if l.streams {
+			l.tidy()
+		}
 		changed = l.updateRoutingProfile(m.now) || changed
 		changed = l.updateStall(m.now) || changed
 	}

@@ -109,6 +109,7 @@ func (m *Machine) recall(e *queuedLetter) {
 			t.recalled = t.recalled || t.letter == e
 		}
 	}
+	e.piecesLeft = 0
 	m.cancelThinTransfers(e)
 }
 
@@ -119,21 +120,14 @@ type departure struct {
 	neighbour fusion.Site
 }
 
-// noteDeparture records when a transfer's letters left a thin link. If a dispatcher had recalled the transfer, it
-// queues the letter again instead, and returns false.
-func (m *Machine) noteDeparture(l *link, t *outgoing) bool {
-	for _, r := range t.riders {
-		r.letter.left = departure{m.now, l.profile.Name, r.link.neighbour}
-	}
-	switch e := t.letter; {
-	case e.withdrawn:
-	case !t.wanted():
-		if len(e.activeOn) == 0 && e.retryAt.IsZero() {
-			m.enqueue(e)
-		}
-		return false
-	default:
+// depart notes that a letter has left a thin link, and now waits for its acknowledgement.
+func (m *Machine) depart(l *link, e *queuedLetter) {
+	if !e.withdrawn { // even a dead link reports withdrawn letters as left, so they are no progress
 		e.left, l.leftAt = departure{m.now, l.profile.Name, l.neighbour}, m.now
+		m.noteProgress(l)
+		if e.rank.class == op.Sum {
+			m.budget.sumsAt[topic{e.Dest, e.claim.Subject}] = m.now.Add(m.sumPause(l))
+		}
 	}
-	return true
+	m.sentUnconfirmed(l, e)
 }

@@ -57,9 +57,9 @@ func TestALetterIsLeftForTheFastLinkEvenIfItHasBegun(t *testing.T) {
 
 func TestTheWaitEndsWhenALetterHasLeft(t *testing.T) {
 	q := newCardQueue(t, fusion.Routine)
-	q.offer("text", fusion.Routine, op.Claim{Class: op.Words, Octets: 3 * 78})
+	q.offer("text", fusion.Routine, op.Claim{Class: op.Words, Octets: 3 * 70})
 	left := q.begin()
-	if q.Handle(q.clock.Add(30*time.Second), Tick{}); q.way("text").Wait != 90*time.Second {
+	if q.Handle(q.clock.Add(30*time.Second), Tick{}); q.way("text").Wait != 90*time.Second+time.Minute/lossMargin {
 		t.Errorf("while it is being sent: %+v", q.way("text"))
 	}
 	at := q.clock.Add(2 * time.Minute)
@@ -76,7 +76,7 @@ func TestTheWaitEndsWhenALetterHasLeft(t *testing.T) {
 }
 
 func TestLinksOfOneDeviceShareTheLine(t *testing.T) {
-	for device, want := range map[string]int{"": 1, "card": 4} {
+	for device, want := range map[string]int{"": 1, "card": 5} {
 		q := newCardQueue(t, fusion.Routine)
 		q.link(1).profile.Device = device
 		q.Handle(q.clock, LinkUp{Link: 2, Neighbour: 3, Profile: bearer.Profile(q.link(1).profile)})

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 )
 
@@ -15,8 +16,90 @@ const (
 	rerouteTime = 2*linkGrace + time.Second
 	// netPatience is the wait for each station of a net, which repeats lost packets itself but is slow to answer.
 	netPatience = 40 * time.Second
-	lossyFor    = 6 * time.Hour // how long a card sends early copies after a loss or a broadcast
+	deadAfter   = 30 // periods
+	probePause  = 15 // periods between two repetitions for a silent neighbour of a shared device
 )
+
+// plannedCopy is a letter that a card sends again in its next packets, unless it is acknowledged by then. Waiting until
+// the acknowledgement is overdue would take minutes.
+type plannedCopy struct {
+	letter *queuedLetter
+	left   int
+	second bool
+}
+
+func (c plannedCopy) wanted() bool {
+	return !c.letter.withdrawn && c.letter.handedTo == 0 && c.letter.rank.class != op.Later
+}
+
+// lane lets a copy yield to new words, since most aren't needed. Only the first of urgent words or of a broadcast keeps
+// their place, and the second of a call for help, an order or a warning.
+func (c plannedCopy) lane() fusion.Precedence {
+	e := c.letter
+	if (e.rank.lane > flashLane && e.copies() == 1) || (c.second && e.rank.class != op.Help && (e.claim == nil || !e.claim.Leads)) {
+		return lastLane
+	}
+	return c.letter.rank.lane
+}
+
+// planCopies plans one copy of words and news that have left for the first time, and two of urgent ones.
+func (m *Machine) planCopies(l *link, e *queuedLetter) {
+	isWords := e.Kind == op.OpLetter && e.rank.class <= op.News
+	if !isWords || l.profile.Period == 0 || e.tries != 1 || e.detoured || e.withdrawn || m.seemsDead(l) {
+		return
+	}
+	c := plannedCopy{letter: e, left: 1}
+	if c.lane() <= flashLane {
+		c.left++
+	}
+	l.copies = append(l.copies, c)
+}
+
+func (m *Machine) copyLeft(l *link, e *queuedLetter) {
+	i := slices.IndexFunc(l.copies, func(c plannedCopy) bool { return c.letter == e })
+	if i < 0 {
+		return
+	}
+	l.copies[i].second = true
+	if l.copies[i].left--; l.copies[i].left == 0 {
+		l.dropCopies(e)
+	}
+	if answered := m.now.Add(l.profile.promptAnswer()); !e.retryAt.IsZero() && e.retryAt.Before(answered) {
+		e.retryAt = answered
+	}
+}
+
+func (l *link) dropCopies(e *queuedLetter) {
+	l.copies = slices.DeleteFunc(l.copies, func(c plannedCopy) bool { return c.letter == e })
+}
+
+func (p *profile) promptAnswer() time.Duration { return p.Period + 2*p.Delay }
+
+// seemsDead reports whether a shared device's neighbour has been silent for longer than a fade lasts. It gets new words
+// once, and repetitions only in idle slots.
+func (m *Machine) seemsDead(l *link) bool {
+	return m.unanswered(l) && m.now.Sub(l.heardAt) > deadAfter*l.profile.Period && m.isShared(l)
+}
+
+// isLeftOut reports whether a shared device sends a silent neighbour only new words for now, so that a dead site
+// doesn't take all its idle slots.
+func (m *Machine) isLeftOut(l *link) bool {
+	return m.now.Before(l.probeAt) && m.unanswered(l) && m.isShared(l)
+}
+
+// answerTime returns how long after a letter has left a link its acknowledgement may take.
+func (m *Machine) answerTime(l *link, e *queuedLetter) time.Duration {
+	switch p := &l.profile; {
+	case !l.streams || p.Period == 0:
+		return p.ackTimeout(e)
+	case m.isHub(l): // its neighbours answer at once
+		return 2 * p.promptAnswer()
+	case e.flashOrAbove():
+		return 3 * p.promptAnswer()
+	default: // the neighbour may be a hub
+		return 3*p.promptAnswer() + hubAckWait*p.Period
+	}
+}
 
 // noteOverdue handles a letter whose wait is over, and reports whether to repeat it now. It may mark the thin link that
 // sent the letter as silent. If there are other neighbours, the letter then waits for a new route.
@@ -26,7 +109,7 @@ func (m *Machine) noteOverdue(e *queuedLetter) bool {
 		return true
 	}
 	if l.profile.Period > 0 { // unlike a modem, a card can't tell whether its packets arrive
-		e.lostOn, l.lossAt = l.id, m.now
+		e.lostOn = l.id
 	}
 	// A busy neighbour is slow with acknowledgements, and a net knows better who is silent.
 	if alive := l.onNet || l.heardAt.After(e.left.at); l.ackOverdue || e.detoured || (alive && e.tries < hopelessTries) {
@@ -40,38 +123,23 @@ func (m *Machine) noteOverdue(e *queuedLetter) bool {
 	return false
 }
 
-// repeatEarly plans a second copy of a letter for a card's idle time, since noticing a loss takes many minutes. A
-// prompt acknowledgement cancels the copy. The copy of a call for help doesn't wait for idle time.
-func (m *Machine) repeatEarly(l *link, e *queuedLetter) {
-	wanted := e.rank.anyBearer || (e.rank.class == op.Words && m.now.Sub(l.lossAt) < lossyFor)
-	if e.Kind == op.AckLetter { // a card that broadcasts to many has far less time to repeat than we have
-		wanted = m.now.Sub(l.broadcastAt) < lossyFor
-	}
-	first := e.Kind != op.VoidLetter && e.tries == 1 && !e.detoured && e.Size < longLetter
-	if e.early = wanted && first && l.profile.Period > 0; e.early {
-		e.retryAt, e.overdueAt = m.now.Add(l.profile.promptAnswer()), e.retryAt
-	}
-}
-
-func (p *profile) promptAnswer() time.Duration { return p.Period + 2*p.Delay }
-
-// countTry counts a sending of a letter, and lengthens the wait for its answer on a detour or a radio net. The copy
-// from repeatEarly isn't counted and keeps about the first deadline, so that another way is tried in time.
+// countTry counts a sending of a letter, and lengthens the wait for its answer on a detour or a radio net.
 func (m *Machine) countTry(l *link, e *queuedLetter) {
 	if e.detoured = l.neighbour == m.detourFor(e); e.detoured {
 		e.retryAt = m.now.Add(max(e.retryAt.Sub(m.now), detourSlower*l.profile.ackTimeout(e)))
 		e.detours++
 	}
 	if l.onNet = l.onNet || (l.profile.Period == 0 && l.profile.Broadcast && m.readsSigned(l.neighbour)); l.onNet {
-		stations := time.Duration(len(slices.Collect(m.sameDevice(l))))
+		stations := time.Duration(m.linksOfDevice(l))
 		e.retryAt = m.now.Add(max(e.retryAt.Sub(m.now), min(stations*netPatience, urgentRetry)))
 	}
-	if e.early && l.profile.Period > 0 && !e.detoured {
-		e.early, e.retryAt = false, m.now.Add(max(e.overdueAt.Sub(m.now), l.profile.promptAnswer()))
+	// A card without a stream serves a field terminal or release 0.4. It copies only what is about a call for help.
+	isFirst := e.tries == 0 && !e.early && !e.detoured
+	if e.early = isFirst && !l.streams && l.profile.Period > 0 && e.rank.anyBearer && e.Size < longLetter; e.early {
+		e.retryAt = m.now.Add(l.profile.promptAnswer())
 		return
 	}
 	e.tries++
-	m.repeatEarly(l, e)
 }
 
 // repeatPassedOver repeats the letters that a card sent well before an acknowledged one, since they are probably lost.
@@ -84,7 +152,7 @@ func (m *Machine) repeatPassedOver(acked *queuedLetter) {
 	for _, e := range m.letters {
 		sameWay := e.Dest == acked.Dest && e.Author == acked.Author && e.lastUnconfirmed.Link == l.id
 		if sameWay && acked.left.at.Sub(e.left.at) > 2*l.profile.Delay {
-			e.retryAt, e.lastUnconfirmed, e.early = m.now.Add(scanEvery), Choice{}, false
+			e.retryAt, e.lastUnconfirmed = m.now.Add(scanEvery), Choice{}
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package queue
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -117,29 +116,16 @@ func (m *Machine) scheduleAcks(l *link, e *queuedLetter) {
 	}
 	if e.Kind == op.AckLetter {
 		l.ackPausedUntil = m.now.Add(l.profile.pause())
-		for x := range m.sameDevice(l) { // the next ones then go together, and share a broadcast
-			if x.profile.Broadcast && !m.now.Before(x.ackPausedUntil) {
-				x.ackPausedUntil = l.ackPausedUntil
-			}
-		}
 		return
 	}
-	var waiting []*queuedLetter
-	for k, x := range m.letters {
-		if k.Kind != op.AckLetter || k.Dest != l.neighbour {
-			continue
-		}
-		delayed := !x.retryAt.IsZero()
-		unsent := x.lastUnconfirmed.Bearer == "" && x.handedTo == 0 && len(x.activeOn) == 0
-		if delayed && unsent {
-			waiting = append(waiting, x)
+	for _, x := range slices.Clone(l.pausedAcks) {
+		if unsent := x.lastUnconfirmed.Bearer == "" && x.handedTo == 0 && len(x.activeOn) == 0; unsent && !x.withdrawn &&
+			!x.retryAt.IsZero() {
+			l.ackPausedUntil = m.now // ends the pause, so that enqueue doesn't delay it again
+			m.enqueue(x)
 		}
 	}
-	slices.SortFunc(waiting, func(a, b *queuedLetter) int { return cmp.Compare(a.order, b.order) })
-	for _, x := range waiting {
-		l.ackPausedUntil = m.now // ends the pause, so that enqueue doesn't delay it again
-		m.enqueue(x)
-	}
+	l.pausedAcks = nil
 }
 
 // Spare returns the size of the largest op that an idle thin bearer could bring to a site within a time. It
@@ -192,18 +178,10 @@ func (in Left) apply(m *Machine) {
 	}
 	if t := l.sent[in.Transfer]; t != nil {
 		l.endTransfer(t)
-		if !m.noteDeparture(l, t) {
-			return
-		}
-		if !t.letter.withdrawn { // even a dead link reports withdrawn letters as left, so they are no progress
-			m.noteProgress(l)
-			if e := t.letter; e.rank.class == op.Sum {
-				m.budget.sumsAt[topic{e.Dest, e.claim.Subject}] = m.now.Add(m.sumPause(l))
-			}
-		}
-		m.sentUnconfirmed(l, t.letter)
-		for _, r := range t.riders {
-			m.sentUnconfirmed(r.link, r.letter)
+		if e := t.letter; e.withdrawn || !t.recalled {
+			m.depart(l, e)
+		} else if len(e.activeOn) == 0 && e.retryAt.IsZero() {
+			m.enqueue(e)
 		}
 	}
 }
@@ -233,12 +211,12 @@ func (m *Machine) addFastLink(e *queuedLetter) {
 // cancelThinTransfers tells thin links to abandon an op that was withdrawn. An acknowledgement is still
 // finished, because the newer one that replaces it has to wait.
 func (m *Machine) cancelThinTransfers(e *queuedLetter) {
-	for _, l := range append(slices.Clip(e.activeOn), e.ridesOn) {
-		if l == nil || l.profile.isFast() || e.Kind != op.OpLetter {
+	for _, l := range e.activeOn {
+		if l.profile.isFast() || e.Kind != op.OpLetter {
 			continue
 		}
 		for _, t := range l.sent {
-			if (t.letter == e || len(t.riders) > 0) && !t.wanted() {
+			if t.letter == e && (e.withdrawn || t.recalled) {
 				m.emit(Drop{Link: l.id, Transfer: t.number})
 			}
 		}

@@ -14,19 +14,33 @@ import (
 // updateStall updates how long a thin link has been stalled, and reports whether that has changed. It grows
 // in doubling steps, because each change makes the Machine choose all letters' bearers again.
 func (l *link) updateStall(now time.Time) bool {
-	overdue := time.Duration(0)
-	if l.profile.isThin() && len(l.sent) > 0 { // l.sent has the transfers that haven't left the device
+	overdue, busy := time.Duration(0), l.isBusy()
+	if !busy && l.streams { // idle time doesn't count
+		l.progressAt = now
+	}
+	if busy {
 		overdue = now.Sub(l.progressAt) - l.profile.expected(l.octetsInDevice(fusion.Routine), 0)
+		if l.streams {
+			overdue -= l.profile.airTime(int64(l.profile.Packet))
+		}
 	}
 	switch {
 	case overdue >= max(2*l.stall, answerTimeout):
 		l.stall = overdue
-	case l.stall > 0 && (len(l.sent) == 0 || now.Sub(l.progressAt) < l.stall): // the link is idle, or has made progress
+	case l.stall > 0 && (!busy || now.Sub(l.progressAt) < l.stall): // the link is idle, or has made progress
 		l.stall = 0
 	default:
 		return false
 	}
 	return true
+}
+
+// isBusy reports whether a thin link waits for its device: with a transfer, or with words for its stream.
+func (l *link) isBusy() bool {
+	hasWords := slices.ContainsFunc(l.queue[:lastLane], func(q []queueEntry) bool {
+		return slices.ContainsFunc(q, queueEntry.stillQueued)
+	})
+	return l.profile.isThin() && (len(l.sent) > 0 || (l.streams && hasWords))
 }
 
 // stuck reports whether only stalled or silent links have a letter, and nothing else is going to send it.

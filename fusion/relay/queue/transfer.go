@@ -25,7 +25,7 @@ func (l *link) queueControl(f *frame) { l.controlFrames = append(l.controlFrames
 
 // sendNext sends a link's next frame if the link has room: answers first, then the most urgent transfer.
 func (m *Machine) sendNext(l *link) {
-	if !l.hasRoom || (m.gathering && l.profile.isThin()) {
+	if !l.hasRoom || l.streams || (m.gathering && l.profile.isThin()) {
 		return
 	}
 	if len(l.controlFrames) > 0 {
@@ -72,8 +72,8 @@ func (m *Machine) sendNext(l *link) {
 
 func (m *Machine) send(l *link, p fusion.Precedence, f *frame) {
 	l.hasRoom = false
-	if t := l.current[p]; l.profile.Bundles {
-		m.emit(Send{Link: l.id, Level: p, Bundle: f.bundle(), ToAll: t != nil && len(t.riders) > 0})
+	if l.profile.Bundles {
+		m.emit(Send{Link: l.id, Level: p, Bundle: f.bundle()})
 	} else {
 		urgent := (f.kind == dataFrame || f.kind == letterFrame) && p.Above(fusion.Immediate)
 		m.emit(Send{Link: l.id, Level: p, Data: f.append(nil), Urgent: urgent})
@@ -95,7 +95,7 @@ func (m *Machine) startTransfer(l *link, level int) *outgoing {
 			continue
 		}
 		letter.queuedOn = without(letter.queuedOn, l)
-		l.queued[level].add(-1, l.size(letter))
+		l.count(-1, letter)
 		if !letter.Ends.IsZero() && !m.now.Before(letter.Ends) {
 			m.withdraw(letter)
 			continue
@@ -118,7 +118,6 @@ func (m *Machine) startTransfer(l *link, level int) *outgoing {
 		}
 		letter.activeOn = append(letter.activeOn, l)
 		l.current[level] = t
-		m.takeRiders(l, t)
 		m.scheduleAcks(l, letter) // on a thin link, waiting acknowledgements go along with other letters
 		return t
 	}
@@ -181,7 +180,7 @@ func (m *Machine) sentUnconfirmed(l *link, e *queuedLetter) {
 	// on a thin link at once. All other letters are repeated without limit.
 	isAck := e.Kind == op.AckLetter
 	triedEnough := e.tries >= blindTries && (isAck || e.Author != m.cfg.Self)
-	ackOnThinLink := isAck && l.profile.isThin() && !e.early
+	ackOnThinLink := isAck && l.profile.isThin()
 	if !e.withdrawn && (triedEnough || ackOnThinLink) {
 		m.emit(Handed{Key: e.Key, Neighbour: l.neighbour})
 	}
@@ -201,7 +200,7 @@ func (m *Machine) awaitAck(l *link, e *queuedLetter) {
 	if l.profile.isFast() {
 		m.unqueue(e)
 	}
-	wait := max(m.retryAfter(l, e), l.profile.ackTimeout(e))
+	wait := max(m.retryAfter(l, e), m.answerTime(l, e))
 	e.retryAt, e.waitsForThin = m.now.Add(wait), l.profile.isThin()
 	if l.profile.isFast() {
 		e.handedTo, e.lastUnconfirmed, e.refusals = l.neighbour, Choice{}, 0
@@ -335,12 +334,6 @@ func (m *Machine) handleRefused(l *link, f frame) {
 	}
 	l.endTransfer(t)
 	delete(l.peerPartials, t.digest)
-	if len(t.riders) > 0 { // the broadcast failed: without Op, each letter is sent separately
-		for _, r := range append(t.riders, rider{l, t.letter}) {
-			r.letter.Op, r.letter.retryAt = fusion.ID{}, m.now
-		}
-		return
-	}
 	if t.letter.withdrawn {
 		return
 	}

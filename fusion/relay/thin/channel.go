@@ -7,7 +7,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/compact/post"
 )
 
-// Channel cuts frames into packets of one format and joins received ones: see End.Pair and End.Net. The device, such as
+// Channel cuts frames into packets of one format and joins received ones: see End.Direct and End.Net. The device, such as
 // a Beidou card or a modem, has at most one of its packets at a time.
 type Channel struct {
 	end      *End
@@ -21,8 +21,7 @@ type Channel struct {
 type Packet struct {
 	Data  []byte
 	Level fusion.Precedence
-	Net   bool // the neighbour understands shared transmissions
-	ToAll bool
+	Net   bool // it is for the radio net
 }
 
 // Next returns a packet, which is then with the device until Sent or TakenBack. It may be nil.
@@ -31,8 +30,7 @@ func (c *Channel) Next(now time.Time) *Packet {
 		return nil
 	}
 	if data, level := c.parts.Next(now); data != nil {
-		net := c.post != nil && (c != c.end.Pair || c.end.cfg.Codec.ReadsSigned())
-		c.atDevice = &Packet{Data: data, Level: level, Net: net, ToAll: net && post.IsForAll(data)}
+		c.atDevice = &Packet{Data: data, Level: level, Net: c == c.end.Net}
 	}
 	return c.atDevice
 }
@@ -81,8 +79,11 @@ func (c *Channel) reportDone() {
 	}
 }
 
-// Receive returns the frames that a packet completes.
+// Receive returns the frames that a packet completes. A stream's packet counts as one.
 func (c *Channel) Receive(now time.Time, packet []byte) [][]byte {
+	if c.post != nil && hasRecords(packet) {
+		return [][]byte{packet}
+	}
 	frames := c.parts.Receive(now, packet)
 	if c.post == nil { // on an ordered path, a frame is done when the other end reports its arrival
 		c.reportDone()

@@ -6,7 +6,9 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/bearer"
+	"github.com/guantong-net/guantong/fusion/relay/compact"
 	"github.com/guantong-net/guantong/fusion/relay/compact/post"
+	"github.com/guantong-net/guantong/fusion/relay/compact/record"
 	"github.com/guantong-net/guantong/fusion/relay/queue"
 )
 
@@ -17,7 +19,7 @@ type Config struct {
 	NetPacket int    // see transports.StationLink; 0: the link isn't on a radio net
 	Caller    bool   // true at exactly one end
 	Epoch     uint32 // tells this End from earlier ones; not 0
-	Codec     *queue.Thin
+	Pair      *Pair
 	Clock     func() time.Time // dates frames. The methods' times only drive timers
 	Tell      func(queue.Input)
 }
@@ -28,34 +30,35 @@ const netRound = 8
 // roomNotReported is reportedFull at the start and after each frame, when the queue needs a new queue.Room.
 const roomNotReported = -1
 
-// transfer is a frame that hasn't left the link yet.
-type transfer struct {
+// pending is a frame that hasn't left the link yet.
+type pending struct {
 	level  fusion.Precedence
 	octets int
 }
 
 // End is one end of a thin link. Not safe for concurrent use.
 type End struct {
-	Pair *Channel // for packets between the two ends, which every release understands
-	Net  *Channel // for packets of a radio net that several stations share; nil: none
+	Direct *Channel // for packets between the two ends
+	Net    *Channel // for packets of a radio net that several stations share; nil: none
 
 	cfg          Config
 	sending      *Channel // the channel that got the latest frame
-	transfers    map[uint64]transfer
+	transfers    map[uint64]pending
+	long         assemblies
 	received     uint64 // counts the frames that have arrived
 	reportedFull int    // the number of full levels that the queue was last told
 }
 
 // New makes an End without frames.
 func New(cfg Config) *End {
-	e, p := &End{cfg: cfg, transfers: make(map[uint64]transfer), reportedFull: roomNotReported}, cfg.Profile
+	e, p := &End{cfg: cfg, transfers: make(map[uint64]pending), reportedFull: roomNotReported}, cfg.Profile
 	if p.Period > 0 {
-		e.Pair = e.postChannel(post.Config{Packet: p.Frame, Period: p.Period, Delay: p.Delay})
+		e.Direct = e.postChannel(post.Config{Packet: p.Frame, Period: p.Period, Delay: p.Delay})
 	} else {
-		e.Pair = &Channel{end: e, parts: newPathFragmenter(p, cfg.Caller, cfg.Epoch)}
+		e.Direct = &Channel{end: e, parts: newPathFragmenter(p, cfg.Caller, cfg.Epoch)}
 	}
-	if e.sending = e.Pair; cfg.NetPacket > 0 {
-		e.Net = e.postChannel(post.Config{Packet: cfg.NetPacket, Period: netRound * packetTime(p), Repeats: true})
+	if e.sending = e.Direct; cfg.NetPacket > 0 {
+		e.Net = e.postChannel(post.Config{Packet: cfg.NetPacket, Period: netRound * packetTime(p)})
 	}
 	return e
 }
@@ -88,7 +91,7 @@ func (e *End) ReportRoom() bool {
 func (e *End) Send(now time.Time, x queue.Send) error {
 	e.reportedFull = roomNotReported
 	switch err := e.send(now, x); {
-	case errors.Is(err, queue.ErrSilent):
+	case errors.Is(err, errSilent):
 		e.left(x.Bundle.Transfer)
 	case err != nil:
 		if x.Bundle.Answer = bearer.Refused; fusion.FaultOf(err) == fusion.Full {
@@ -100,24 +103,35 @@ func (e *End) Send(now time.Time, x queue.Send) error {
 	return nil
 }
 
-func (e *End) send(now time.Time, x queue.Send) (err error) {
+func (e *End) send(now time.Time, x queue.Send) error {
+	p, c := e.cfg.Pair, e.choose()
+	r, err := p.recordOf(x.Bundle.Data)
+	if err != nil {
+		return err
+	}
 	var frame []byte
-	if c := e.choose(); x.ToAll && c.post != nil {
-		if frame, err = e.cfg.Codec.OutToAll(x.Bundle.Data); err == nil {
-			err = c.post.SendToAll(x.Bundle.Transfer, x.Level, frame)
-		}
-	} else if frame, err = e.cfg.Codec.Out(e.cfg.Clock(), x.Bundle.Data); err == nil {
+	if c.post == nil && p.ReadsRecords() {
+		r.InFull = true // the path repeats until the frame has come, so nothing would show that it can't be read
+		frame, err = p.seal([]record.Record{r})
+	} else {
+		frame, err = p.frameOf(e.cfg.Clock(), r)
+	}
+	if err == nil {
 		err = c.parts.Send(now, x.Bundle.Transfer, x.Level, frame)
 	}
 	if err == nil {
-		e.transfers[x.Bundle.Transfer] = transfer{x.Level, len(frame)}
+		e.transfers[x.Bundle.Transfer] = pending{x.Level, len(frame)}
+		p.noteSent(r, len(frame))
 	}
 	return err
 }
 
+// Streams reports whether the link's device has a Stream: it is a card, or a station of a radio net.
+func (cfg Config) Streams() bool { return cfg.Profile.Period > 0 || cfg.NetPacket > 0 }
+
 // choose selects the channel for the next frame: Net if there is one, once the neighbour's release understands it.
 func (e *End) choose() *Channel {
-	if e.sending = e.Pair; e.Net != nil && e.cfg.Codec.ReadsSigned() {
+	if e.sending = e.Direct; e.Net != nil && e.cfg.Pair.readsSigned() {
 		e.sending = e.Net
 	}
 	return e.sending
@@ -131,7 +145,7 @@ func (e *End) SendNote(now time.Time, number uint64, level fusion.Precedence, fr
 
 // Drop abandons a transfer.
 func (e *End) Drop(number uint64) {
-	if e.Pair.drop(number); e.Net != nil {
+	if e.Direct.drop(number); e.Net != nil {
 		e.Net.drop(number)
 	}
 }
@@ -141,12 +155,41 @@ func (e *End) left(number uint64) {
 	e.cfg.Tell(queue.Left{Link: e.cfg.Link, Transfer: number})
 }
 
-// Take gives the queue a frame that has arrived. It ignores one that was sent to all, but is for others.
-func (e *End) Take(frame []byte) error {
-	data, err := e.cfg.Codec.In(e.cfg.Clock(), frame)
-	if err == nil && data != nil {
-		e.received++
-		e.cfg.Tell(queue.Received{Link: e.cfg.Link, Bundle: bearer.Bundle{Transfer: e.received, Data: data}})
+// Take gives the queue the letters of a frame or a stream's packet that has arrived, and returns its notes. genuine says
+// that something in it came from the neighbour. What was sent to all, but is for others, is no error.
+func (e *End) Take(frame []byte) (notes [][]byte, genuine bool, err error) {
+	if !hasRecords(frame) {
+		data, err := e.cfg.Pair.openFrame(e.cfg.Clock(), frame)
+		e.deliver(data)
+		return nil, err == nil, err
 	}
-	return err
+	for _, unit := range splitParts(frame) {
+		if unit[0] == pairPiece || unit[0] == signedPiece {
+			unit = e.long.add(unit)
+		}
+		if unit == nil || (unit[0] != pairUnit && unit[0] != signedUnit) {
+			continue
+		}
+		records, openErr := e.cfg.Pair.open(unit)
+		if genuine = genuine || openErr == nil; frame[0] == pairUnit || !errors.Is(openErr, compact.ErrForged) {
+			err = errors.Join(err, openErr)
+		}
+		for _, r := range records {
+			if r.Content == nil {
+				notes = append(notes, r.Note)
+				continue
+			}
+			data, takeErr := e.cfg.Pair.bundleOf(e.cfg.Clock(), r)
+			e.deliver(data)
+			err = errors.Join(err, takeErr)
+		}
+	}
+	return notes, genuine, err
+}
+
+func (e *End) deliver(bundle []byte) {
+	if bundle != nil {
+		e.received++
+		e.cfg.Tell(queue.Received{Link: e.cfg.Link, Bundle: bearer.Bundle{Transfer: e.received, Data: bundle}})
+	}
 }

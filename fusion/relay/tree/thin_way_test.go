@@ -31,7 +31,7 @@ func (v *valley) waiting(q *queue.Letters, id fusion.ID) queue.LineItem {
 // useSlot makes a site's next message wait for its card.
 func (v *valley) useSlot(s fusion.Site) {
 	v.write(fusion.NewNumber(s, 1), fusion.Flash, "好")
-	v.run(time.Second)
+	v.run(2 * time.Second)
 }
 
 func TestADraftHasThePlaceAndTheSizeOfItsMessage(t *testing.T) {
@@ -40,10 +40,9 @@ func TestADraftHasThePlaceAndTheSizeOfItsMessage(t *testing.T) {
 	v.run(10 * time.Minute)
 	for from, to := range map[fusion.Site]fusion.Site{dark: valleyCounty, valleyCounty: dark} { // vouched, and plain
 		s := v.Sites[from]
-		v.useSlot(from)
-		codec := queue.NewThin(queue.ThinConfig{Self: from, Neighbour: to, Record: s, Coder: textCoder, Out: []byte{1}})
 		for _, text := range []string{"收到", "台风今夜登陆，沿海各乡镇立即转移群众。",
 			"河口村进村道路塌方约三十米，车辆无法通行。已转移群众一百二十人到中心小学，缺少饮用水和棉被，请县里明早安排。"} {
+			v.useSlot(from)
 			sender := fusion.NewNumber(from, 1)
 			after, relayErr := s.State().WithRelayed(state.Message{ID: fusion.ID{9}, From: sender,
 				To: []fusion.Number{everybody}, Text: text, Precedence: fusion.Priority})
@@ -55,14 +54,13 @@ func TestADraftHasThePlaceAndTheSizeOfItsMessage(t *testing.T) {
 			id := v.write(sender, fusion.Priority, text)
 			v.run(time.Second)
 			sent := v.waiting(s.Letters(), id)
-			o, _ := s.State().Op(sent.Op)
-			data, _ := s.Letters().Bundle(queue.Key{Dest: to, Kind: op.OpLetter, Author: from,
-				Incarnation: o.Incarnation, Seq: o.SequenceAt(to)})
-			frame, err := codec.Out(v.Now, data)
-			ratio := float64(drafts[0].Claim.Octets) / float64(len(frame))
-			t.Logf("op %d: %d octets, estimated %d", o.Type, len(frame), drafts[0].Claim.Octets)
-			if err != nil || sent.Way.Place != told.Place || ratio < 0.6 || ratio > 1.6 {
-				t.Errorf("before: %+v, after: %+v, %v", told, sent.Way, err)
+			octets := 0
+			s.Cards()[0].Sealed = func(o *op.Op, n int) { state.SetIf(&octets, n, o.Inside().ID == id && octets == 0) }
+			v.run(10 * time.Minute)
+			ratio := float64(drafts[0].Claim.Octets) / float64(octets)
+			t.Logf("%d octets, estimated %d", octets, drafts[0].Claim.Octets)
+			if sent.Way.Place != told.Place || ratio < 0.6 || ratio > 1.6 {
+				t.Errorf("before: %+v, after: %+v, %v", told, sent.Way, ratio)
 			}
 		}
 	}

@@ -6,37 +6,52 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/relay/compact"
-	"github.com/guantong-net/guantong/fusion/relay/compact/post"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/relay/queue"
+	"github.com/guantong-net/guantong/fusion/relay/thin"
 )
 
-// A usual Beidou card.
+// Beidou cards.
 const (
-	CardOctets = 78
-	CardPeriod = time.Minute
-	CardDelay  = 5 * time.Second
+	OlderCardOctets = 78
+	CardOctets      = 229 // BeiDou-3, level 2
+	CardPeriod      = time.Minute
+	CardDelay       = 5 * time.Second
 )
 
-// Card is a Beidou card. Like package beidou it sends the most urgent of its links' packets: by their
-// post.Standing, then the oldest.
+// Card is a Beidou card. It does for its stream what package relay does.
 type Card struct {
-	Sent      int         // short messages
-	Lose      func() bool // is asked for each receiver of each; may be nil
-	Broadcast bool        // its peers are subordinate; set it before Connect
-	// Sealed is told of each op that becomes a frame. It may be nil.
+	Sent int // short messages
+	// Lose is asked for each receiver of each short message. It may be nil.
+	Lose func() bool
+	// Hears is asked for each short message that would arrive here. It may be nil.
+	Hears func() bool
+	// Sealed is told of each op that leaves, with the size of its unit. It may be nil.
 	Sealed func(o *op.Op, octets int)
+	// Air is told of each short message. It may be nil.
+	Air func(packet []byte)
+
+	// Set these before Connect.
+	Octets    int  // of a short message; OlderCardOctets by default
+	Broadcast bool // its peers are subordinate
+	Clear     bool // see bearer.Profile
 
 	site    *Site
 	number  int
 	texts   compact.Coder
+	stream  *thin.Stream
 	links   []*cardLink
-	waiting []*cardLink // with a packet, the oldest first
-	resting bool
+	waiting []*cardLink // to neighbours of release 0.4, with a packet; the oldest first
+	freeAt  time.Time
+	wakeAt  time.Time // zero: no wake-up is planned
 }
 
 // AddCard gives a site a card. Its links stay when the site's others are cut.
 func (s *Site) AddCard(texts compact.Coder) *Card {
-	c := &Card{site: s, number: len(s.cards), texts: texts}
+	c := &Card{Octets: OlderCardOctets, site: s, number: len(s.cards), texts: texts}
+	c.stream = thin.NewStream(thin.StreamConfig{Key: s.Key, Box: s.Box(), Record: s, Tell: s.handle,
+		Slot:   func(links []queue.LinkID) queue.Slot { return s.letters.Machine().Slot(links) },
+		Bundle: func(k queue.Key) ([]byte, error) { return s.letters.Bundle(k) }})
 	s.cards = append(s.cards, c)
 	return c
 }
@@ -57,51 +72,61 @@ func (s *Site) ConnectByCards(other *Site, texts compact.Coder) (own, theirs *Ca
 	return own, theirs
 }
 
-func (c *Card) useSlot() {
-	if c.resting || len(c.waiting) == 0 {
-		return
-	}
-	c.Sent++
-	c.resting = true
-	c.site.net.After(CardPeriod, func() {
-		c.resting = false
-		c.useSlot()
-	})
-	packet, served := c.nextMessage()
-	receivers := served
-	if len(served) > 1 || served[0].packet.ToAll {
-		receivers = c.links
-	}
-	for _, l := range receivers {
-		if c.Lose == nil || !c.Lose() {
-			c.site.net.After(CardDelay, func() { l.other.receive(packet) })
-		}
-	}
-	for _, l := range served {
-		c.remove(l)
-		l.end.Pair.Sent()
-		l.step()
+// Replug tells a restarted site of its card's links.
+func (c *Card) Replug() {
+	for _, l := range c.links {
+		c.site.handle(l.up)
 	}
 }
 
-func (c *Card) nextMessage() (packet []byte, served []*cardLink) {
-	slices.SortStableFunc(c.waiting, func(a, b *cardLink) int {
-		return cmp.Or(cmp.Compare(a.packet.Level, b.packet.Level), post.Standing(a.packet.Data)-post.Standing(b.packet.Data))
+// wake plans a look at the line, at the card's next slot or later.
+func (c *Card) wake(at time.Time) {
+	net := c.site.net
+	at = slices.MaxFunc([]time.Time{at, c.freeAt, net.Now}, time.Time.Compare)
+	if !c.wakeAt.IsZero() && !c.wakeAt.Before(net.Now) && !at.Before(c.wakeAt) {
+		return
+	}
+	c.wakeAt = at
+	net.After(at.Sub(net.Now), func() {
+		if c.wakeAt.Equal(at) {
+			c.wakeAt = time.Time{}
+			c.useSlot()
+		}
 	})
-	packet, served = c.waiting[0].packet.Data, []*cardLink{c.waiting[0]}
-	if !c.Broadcast || served[0].packet.ToAll {
-		return packet, served
+}
+
+// useSlot sends the most urgent packet, as package beidou does.
+func (c *Card) useSlot() {
+	now := c.site.net.Now
+	slices.SortStableFunc(c.waiting, func(a, b *cardLink) int { return cmp.Compare(a.packet.Level, b.packet.Level) })
+	switch p, again := c.stream.Next(now); {
+	case p != nil && (len(c.waiting) == 0 || p.Level <= c.waiting[0].packet.Level):
+		c.transmit(p.Data, func(l *cardLink) bool { return p.ToAll || l.id == p.Link })
+		c.stream.Sent(now, p)
+	case len(c.waiting) > 0:
+		l := c.waiting[0]
+		c.stream.TakenBack(p)
+		c.remove(l)
+		c.transmit(l.packet.Data, func(x *cardLink) bool { return x == l })
+		l.end.Direct.Sent()
+		l.step()
+	case !again.IsZero():
+		c.wake(again)
 	}
-	sharing := slices.DeleteFunc(slices.Clone(c.waiting), func(l *cardLink) bool { return l.packet.ToAll })
-	var parts []post.Part
-	for _, l := range sharing {
-		parts = append(parts, post.Part{To: uint16(l.other.card.site.Number), Packet: l.packet.Data})
+}
+
+func (c *Card) transmit(packet []byte, isFor func(*cardLink) bool) {
+	net := c.site.net
+	if c.Sent++; c.Air != nil {
+		c.Air(packet)
 	}
-	joined, others := post.JoinParts(parts, CardOctets)
-	for _, i := range others {
-		packet, served = joined, append(served, sharing[i])
+	c.freeAt, c.wakeAt = net.Now.Add(CardPeriod), time.Time{}
+	c.wake(c.freeAt)
+	for _, l := range c.links {
+		if far := l.other.card; isFor(l) && (c.Lose == nil || !c.Lose()) && (far.Hears == nil || far.Hears()) {
+			net.After(CardDelay, func() { l.other.receive(packet) })
+		}
 	}
-	return packet, served
 }
 
 func (c *Card) remove(l *cardLink) {

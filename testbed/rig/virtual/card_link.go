@@ -1,12 +1,13 @@
 package virtual
 
 import (
+	"errors"
 	"fmt"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/bearer"
-	"github.com/guantong-net/guantong/fusion/relay/compact/post"
+	"github.com/guantong-net/guantong/fusion/relay/compact"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/relay/queue"
 	"github.com/guantong-net/guantong/fusion/relay/thin"
@@ -18,6 +19,7 @@ import (
 type cardLink struct {
 	card   *Card
 	id     queue.LinkID
+	up     queue.LinkUp
 	other  *cardLink
 	end    *thin.End
 	toSend []queue.Send
@@ -30,14 +32,19 @@ func (c *Card) addLink(to *Site) *cardLink {
 	s.Do(command.PeerMeet, state.Meeting{Site: to.Number})
 	s.net.lastLink++
 	l := &cardLink{card: c, id: s.net.lastLink}
-	p := bearer.Profile{Name: "beidou", Bundles: true, Rate: CardOctets * 8 / 60, Delay: CardDelay, Period: CardPeriod,
-		Frame: CardOctets, Packet: CardOctets, Lowest: fusion.Routine, Device: fmt.Sprint(c.number), Broadcast: c.Broadcast}
-	codec := queue.NewThin(queue.ThinConfig{Self: s.Number, Neighbour: to.Number, Record: s, Key: s.Key, Coder: c.texts,
-		Out: fmt.Append(nil, s.Number, to.Number), In: fmt.Append(nil, to.Number, s.Number), Sealed: l.sealed})
-	l.end = thin.New(thin.Config{Link: l.id, Profile: p, Codec: codec, Tell: s.handle,
+	p := bearer.Profile{Name: "beidou", Bundles: true, Rate: int64(c.Octets) * 8 / 60, Delay: CardDelay, Period: CardPeriod,
+		Frame: c.Octets, Packet: c.Octets, Lowest: fusion.Routine, Device: fmt.Sprint(c.number), Broadcast: c.Broadcast,
+		Clear: c.Clear}
+	out, in, err := compact.Keys(s.Number, s.Box(), to.Number, to.Box().PublicKey().Bytes())
+	s.net.fail(err)
+	pair := thin.NewPair(thin.PairConfig{Self: s.Number, Neighbour: to.Number, Out: out, In: in, Clear: c.Clear,
+		Record: s, Key: s.Key, Texts: c.texts, Sent: l.sealed})
+	l.end = thin.New(thin.Config{Link: l.id, Profile: p, Pair: pair, Tell: s.handle,
 		Clock: func() time.Time { return s.net.Now }})
 	c.links = append(c.links, l)
-	s.handle(queue.LinkUp{Link: l.id, Neighbour: to.Number, Profile: p})
+	c.stream.Add(thin.StreamLink{ID: l.id, Pair: pair, Profile: p, Packet: c.Octets})
+	l.up = queue.LinkUp{Link: l.id, Neighbour: to.Number, Profile: p, Streams: true}
+	s.handle(l.up)
 	s.net.After(0, l.step)
 	return l
 }
@@ -64,7 +71,7 @@ func (c *Card) carryOut(out queue.Output) {
 }
 
 func (l *cardLink) step() {
-	net, channel := l.card.site.net, l.end.Pair
+	net, channel := l.card.site.net, l.end.Direct
 	for ; len(l.toSend) > 0 || (l.end.ReportRoom() && len(l.toSend) > 0); l.toSend = l.toSend[1:] {
 		net.fail(l.end.Send(net.Now, l.toSend[0]))
 	}
@@ -75,7 +82,7 @@ func (l *cardLink) step() {
 	} else if p := channel.Next(net.Now); p != nil {
 		l.packet, l.card.waiting = p, append(l.card.waiting, l)
 		l.end.ReportRoom()
-		net.After(0, l.card.useSlot)
+		l.card.wake(net.Now)
 	} else if at, ok := channel.Due(net.Now); ok && at.After(net.Now) && !at.Equal(l.dueAt) {
 		l.dueAt = at
 		net.After(at.Sub(net.Now), l.step)
@@ -84,9 +91,10 @@ func (l *cardLink) step() {
 
 func (l *cardLink) receive(message []byte) {
 	s := l.card.site
-	for _, packet := range post.OwnParts(message, uint16(s.Number)) {
-		for _, frame := range l.end.Pair.Receive(s.net.Now, packet) {
-			s.net.fail(l.end.Take(frame))
+	for _, frame := range l.end.Direct.Receive(s.net.Now, message) {
+		_, _, err := l.end.Take(frame)
+		if !errors.Is(err, compact.ErrForged) { // a restored site can't read what relies on its lost knowledge
+			s.net.fail(err)
 		}
 	}
 	l.step()

@@ -63,6 +63,9 @@ func (s *Site) Isolate() (neighbours []*Site) {
 }
 
 func (s *Site) carryOut(out []queue.Output) {
+	for _, c := range s.cards {
+		c.wake(s.net.Now)
+	}
 	for _, x := range out {
 		if s.uplink != nil {
 			s.uplink.carryOut(x)

@@ -17,6 +17,9 @@ type Network struct {
 	// Version is the cluster version of the sites that are added next; 0: the latest. Only tests of an
 	// upgrade set it, to state.PreviousVersion.
 	Version uint32
+	// Leisurely makes long nights cheap: while its links stay the same, a site reads the tree and its record's long
+	// timers only every few minutes. The queues and the cards keep their pace.
+	Leisurely bool
 	// Taken is called for each letter that a site proposes to its record. It may be nil.
 	Taken func(from, at fusion.Site, letter state.RelayLetter)
 	// Framed is called for each frame that arrives. It may be nil.

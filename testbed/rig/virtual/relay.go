@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/relay/queue"
+	"github.com/guantong-net/guantong/fusion/relay/thin"
 	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
@@ -57,17 +58,49 @@ func (s *Site) work() {
 }
 
 func (s *Site) tick() {
-	s.tickedAt, s.changed = s.net.Now, true
+	s.tickedAt = s.net.Now
 	s.carryOut(s.letters.Handle(s.net.Now, queue.Tick{}))
 	var links []tree.Link
 	for _, l := range s.letters.Machine().Links() {
 		links = append(links,
 			tree.Link{To: l.Neighbour, Thin: l.Thin, Ready: l.Ready, Unanswered: l.Unanswered, Relays: l.Relays})
 	}
-	due, err := s.herald.Due(s.net.Now, s.State(), tree.Sum(links))
+	sum := tree.Sum(links)
+	if s.net.Leisurely && !s.needsLook(sum) {
+		s.changed = s.changed || s.net.Now.Sub(s.appliedAt) <= busyFor // a command may have started a short timer
+		return
+	}
+	s.changed = true
+	due, err := s.herald.Due(s.net.Now, s.State(), sum)
 	if s.net.fail(err); len(due.Statements) > 0 {
 		s.Do(command.TreeState, due)
+	} else if len(links) >= 3 && s.outbox == nil { // fewer neighbours get no broadcasts
+		s.handOutNetKey()
 	}
+}
+
+func (s *Site) handOutNetKey() {
+	var devices []tree.Set
+	for _, c := range s.cards {
+		devices = append(devices, c.stream.Hearers())
+	}
+	key, err := thin.NetKeyDue(s.State(), s.Number, s.Box(), devices)
+	if s.net.fail(err); key != nil {
+		s.Do(command.NetKeyAdd, *key)
+	}
+}
+
+// needsLook reports whether a site of a leisurely network looks at the tree and at its record's timers now.
+func (s *Site) needsLook(links tree.Links) bool {
+	now := s.net.Now
+	if links != s.linksSeen {
+		s.linksSeen, s.linksChangedAt = links, now
+	}
+	if now.Sub(s.linksChangedAt) > 2*idleTick && now.Sub(s.lookedAt) < leisurelyLook {
+		return false
+	}
+	s.lookedAt = now
+	return true
 }
 
 // proposeAll applies the proposals that are due, and returns when the next one is.

@@ -14,6 +14,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/envelope"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/relay/queue"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/command"
@@ -24,9 +25,10 @@ import (
 
 // A server looks at its record each second. Here a site does that only while it is busy, so that hours pass quickly.
 const (
-	busyTick = time.Second
-	busyFor  = 4 * time.Second
-	idleTick = time.Minute
+	busyTick      = time.Second
+	busyFor       = 4 * time.Second
+	idleTick      = time.Minute
+	leisurelyLook = 5 * time.Minute // see Network.Leisurely
 )
 
 // Site is one site of a Network.
@@ -40,20 +42,25 @@ type Site struct {
 	// HandInPause passes after each command of a hand-in, so that its ops leave before the next one.
 	HandInPause time.Duration
 
-	net      *Network
-	letters  *queue.Letters
-	herald   *queue.Herald
-	links    map[queue.LinkID]*Site
-	uplink   *Uplink // nil: none
-	cards    []*Card
-	commands uint64
-	stamp    uint64
-	busyAt   time.Time
-	tickedAt time.Time
-	wakeAt   time.Time // zero: no wake-up is planned
-	noQuorum bool
-	outbox   *outbox // nil unless the record is provisional
-	changed  bool    // the record has changed since the queues read it
+	net            *Network
+	box            *ecdh.PrivateKey
+	letters        *queue.Letters
+	herald         *queue.Herald
+	links          map[queue.LinkID]*Site
+	uplink         *Uplink // nil: none
+	cards          []*Card
+	commands       uint64
+	stamp          uint64
+	busyAt         time.Time
+	tickedAt       time.Time
+	wakeAt         time.Time // zero: no wake-up is planned
+	appliedAt      time.Time
+	lookedAt       time.Time
+	linksSeen      tree.Links
+	linksChangedAt time.Time
+	noQuorum       bool
+	outbox         *outbox // nil unless the record is provisional
+	changed        bool    // the record has changed since the queues read it
 }
 
 // Add makes a site. It gets a new key, even under a number that was used before.
@@ -81,8 +88,10 @@ func (s *Site) start() {
 
 // Box returns the key that decrypts sticks.
 func (s *Site) Box() *ecdh.PrivateKey {
-	key, _ := ecdh.X25519().NewPrivateKey(s.Key[:ed25519.SeedSize]) // any 32 octets will do
-	return key
+	if s.box == nil {
+		s.box, _ = ecdh.X25519().NewPrivateKey(s.Key[:ed25519.SeedSize]) // any 32 octets will do
+	}
+	return s.box
 }
 
 // State returns a view of the record.
@@ -111,10 +120,17 @@ const dispatcher = "zhiban"
 // TryAs is Try for a given user, and with a given ID unless that is zero.
 func (s *Site) TryAs(user string, id fusion.ID, t command.Type, payload any) (fusion.ID, error) {
 	if id.IsZero() {
-		copy(id[:], s.Key[ed25519.SeedSize:])
-		binary.BigEndian.PutUint64(id[8:], s.commands+1)
+		id = s.NewID()
 	}
 	return id, s.apply(user, id, t, payload)
+}
+
+// NewID returns the ID for the site's next command, which is like a server's.
+func (s *Site) NewID() fusion.ID {
+	var random [8]byte
+	copy(random[:], s.Key[ed25519.SeedSize:])
+	binary.BigEndian.PutUint32(random[4:], uint32(s.commands+1))
+	return fusion.DatedID(random, s.net.Now.Unix())
 }
 
 // DoAs is Do with a given ID.
@@ -140,7 +156,7 @@ func (s *Site) applyCommand(cmd command.Command) error {
 	if res.Err() == nil {
 		s.outbox.hold(cmd)
 	}
-	s.changed, s.busyAt = true, s.net.Now
+	s.changed, s.busyAt, s.appliedAt = true, s.net.Now, s.net.Now
 	s.wake(0)
 	return errors.Join(err, res.Err())
 }

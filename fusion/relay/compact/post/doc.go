@@ -1,4 +1,4 @@
-// Package post splits frames into packets for devices that store and forward, such as a Beidou card. Such a
+// Package post serves neighbours of release 0.4 and field terminals. It splits frames into packets for devices that store and forward, such as a Beidou card. Such a
 // device may send a short message once a minute. Most messages arrive, after seconds or minutes and in any
 // order. Package link serves devices that keep the order.
 //

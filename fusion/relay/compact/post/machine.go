@@ -17,8 +17,6 @@ type Config struct {
 	Packet int           // largest packet in octets
 	Period time.Duration // shortest time between two packets
 	Delay  time.Duration // approximate delay of a packet
-	// Repeats says that the device repeats lost packets, so a frame for all needs no spare shards.
-	Repeats bool
 }
 
 // Limits of a Machine.
@@ -43,7 +41,7 @@ type outgoing struct {
 	order          uint64
 	data           []byte
 	frameID        frameID  // if it is split into pieces
-	packets        [][]byte // the frame itself, its pieces or its shards
+	packets        [][]byte // the frame itself, or its pieces
 	unsent         []int    // indexes of packets, in order
 	retransmission bool     // pieces of it were requested: the frame was sent before
 }
@@ -99,15 +97,6 @@ func (m *Machine) Send(_ time.Time, id uint64, level fusion.Precedence, frame []
 		}
 	}
 	return m.admit(o)
-}
-
-// SendToAll is Send for a frame that the device is to send to all stations: see IsForAll.
-func (m *Machine) SendToAll(id uint64, level fusion.Precedence, frame []byte) error {
-	packets, err := shardPackets(frame, m.cfg.Packet, !m.cfg.Repeats)
-	if err != nil {
-		return err
-	}
-	return m.admit(&outgoing{id: id, level: level, data: frame, packets: packets})
 }
 
 func (m *Machine) admit(o *outgoing) error {
@@ -180,11 +169,7 @@ func (m *Machine) Next(now time.Time) (packet []byte, level fusion.Precedence) {
 		return m.nextNack(now), fusion.Immediate
 	}
 	o := m.waiting[0]
-	// A packet for all stations goes alone, since the other frames are for one station.
-	if packet = m.take(o, 0); !IsForAll(packet) {
-		packet = m.fillPacket(now, packet)
-	}
-	return packet, o.level
+	return m.fillPacket(now, m.take(o, 0)), o.level
 }
 
 // fillPacket adds the frames and last pieces that fit into the same packet, the most urgent first.
@@ -200,7 +185,7 @@ func (m *Machine) fillPacket(now time.Time, first []byte) []byte {
 	for _, o := range slices.Clone(m.waiting) {
 		last := len(o.unsent) - 1
 		followsSoon := last == 0 || o == m.waiting[0] // else an early last piece would only cause nacks
-		if p := o.packets[o.unsent[last]]; followsSoon && !IsForAll(p) && sizeWithPrefix(p) <= room {
+		if p := o.packets[o.unsent[last]]; followsSoon && sizeWithPrefix(p) <= room {
 			add(m.take(o, last))
 		}
 	}

@@ -2,10 +2,14 @@ package post_test
 
 import (
 	"bytes"
+	"errors"
 	"slices"
 	"testing"
 
+	"github.com/klauspost/reedsolomon"
+
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/compact/bits"
 	"github.com/guantong-net/guantong/fusion/relay/compact/post"
 )
 
@@ -16,12 +20,22 @@ func drain(m *post.Machine) (packets [][]byte) {
 	return packets
 }
 
+// shards splits a frame for all stations as release 0.4 does.
 func shards(t testing.TB, data []byte) [][]byte {
-	m := post.New(beidouCard)
-	if err := m.SendToAll(1, fusion.Flash, data); err != nil {
+	n := len(data)/(beidouCard.Packet-5) + 1
+	code, err := reedsolomon.New(n, 1+(n+2)/4)
+	if err != nil {
 		t.Fatal(err)
 	}
-	return drain(m)
+	all, err := code.Split(append(slices.Clip(data), 0x80))
+	if err := errors.Join(err, code.Encode(all)); err != nil {
+		t.Fatal(err)
+	}
+	sum := bits.CRC16(0xffff, data)
+	for i, s := range all {
+		all[i] = slices.Concat([]byte{0xf3, byte(sum >> 8), byte(sum), byte(i), byte(n - 1)}, s)
+	}
+	return all
 }
 
 func TestEachReceiverOfABroadcastMayLoseAnotherPacket(t *testing.T) {
@@ -32,7 +46,7 @@ func TestEachReceiverOfABroadcastMayLoseAnotherPacket(t *testing.T) {
 			m := post.New(beidouCard)
 			var got [][]byte
 			for _, p := range slices.Delete(slices.Clone(all), lost, lost+1) {
-				if got = append(got, m.Receive(start, p)...); len(p) > beidouCard.Packet || !post.IsForAll(p) {
+				if got = append(got, m.Receive(start, p)...); len(p) > beidouCard.Packet {
 					t.Fatalf("packet %x", p)
 				}
 			}
@@ -77,7 +91,7 @@ func TestTwoFramesShareThePacketOfTheirEnds(t *testing.T) {
 
 func FuzzSharedPackets(f *testing.F) {
 	all := shards(f, frame(100, 1))
-	joined, _ := post.JoinParts([]post.Part{{To: 1, Packet: all[0]}, {To: 2, Packet: []byte{1}}}, beidouCard.Packet)
+	joined := slices.Concat([]byte{0xf4, byte(2 + len(all[0])), 0, 1}, all[0], []byte{3, 0, 2, 1})
 	f.Add(joined, all[2])
 	f.Fuzz(func(t *testing.T, first, second []byte) {
 		m := post.New(beidouCard)
