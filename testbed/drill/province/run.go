@@ -29,6 +29,7 @@ type drill struct {
 	sizes      []int // ascending
 	servers    int
 	messages   int
+	nights     int
 	window     time.Duration
 	confirming time.Duration
 	nats       string

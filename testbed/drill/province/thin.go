@@ -33,8 +33,9 @@ const thinScenes = "card,net,dead-card,dead-stick,night"
 func RunThin(h *harness.Drill, fs *flag.FlagSet) harness.Run {
 	period := fs.Duration("period", 2*time.Second, "time between two short messages of a card; a usual one has 1m")
 	scenes := fs.String("scenes", thinScenes, "those to play")
+	nights := fs.Int("nights", 20, "seeds of the scene night; the first is -seed")
 	return func(ctx context.Context) error {
-		d := &drill{Drill: h}
+		d := &drill{Drill: h, nights: max(*nights, 1), confirming: 10 * time.Minute}
 		if *period < time.Second {
 			return errors.New("-period is 1s or more")
 		}
@@ -44,7 +45,7 @@ func RunThin(h *harness.Drill, fs *flag.FlagSet) harness.Run {
 		fresh := func() *thinTree { return newThinTree(d, *period) }
 		return errors.Join(d.play(ctx, "card", fresh().cardScene), d.play(ctx, "net", thinNet{thinTree: fresh()}.play),
 			d.play(ctx, "dead-card", fresh().deadCountyByCard), d.play(ctx, "dead-stick", fresh().deadCountyByStick),
-			d.play(ctx, "night", d.thinNight))
+			d.play(ctx, "night", d.thinNights))
 	}
 }
 

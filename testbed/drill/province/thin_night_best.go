@@ -2,7 +2,6 @@ package province
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"time"
 
@@ -10,89 +9,89 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/virtual"
 )
 
-// bareWords is a saying in the best schedule: no header, no authentication, and no acknowledgement.
+// What the best schedule pays for addresses and tags, in octets.
+const (
+	bestPacketHead = 18
+	bestRecordHead = 7
+)
+
+// bareWords is a saying in the best schedule, which needs no acknowledgements.
 type bareWords struct {
 	*saying
 	ready   time.Time
-	lacking []fusion.Site
+	lacking map[fusion.Site]int // the packets that each reader still needs
 }
 
-// bestWaits sends the coded words alone by the same cards. Its senders know of each loss at once.
+// bestWaits sends the coded words by the same cards, and returns the waits for texts. Its senders know of each loss at
+// once.
 func (n *thinNight) bestWaits() (waits []time.Duration) {
-	byCard := make(map[fusion.Site][]*bareWords)
-	passDown := func(x *saying, at time.Time) {
-		below := slices.DeleteFunc(slices.Clone(x.readers), func(s fusion.Site) bool { return s == thinCounty })
-		if len(below) > 0 {
-			byCard[thinCounty] = append(byCard[thinCounty], &bareWords{x, at, below})
+	byCard, room := make(map[fusion.Site][]*bareWords), n.octets-bestPacketHead
+	send := func(by fusion.Site, x *saying, at time.Time, readers ...fusion.Site) {
+		w := &bareWords{x, at, make(map[fusion.Site]int)}
+		for _, s := range readers {
+			if s != by {
+				w.lacking[s] = (x.octets + bestRecordHead + room - 1) / room
+			}
+		}
+		if len(w.lacking) > 0 {
+			byCard[by] = append(byCard[by], w)
 		}
 	}
 	for _, x := range n.said {
 		if x.from > thinCounty {
-			byCard[x.from] = append(byCard[x.from], &bareWords{x, x.at, []fusion.Site{thinCounty}})
+			send(x.from, x, x.at, thinCounty)
 		} else {
-			passDown(x, x.at)
+			send(thinCounty, x, x.at, x.readers...)
 		}
 	}
-	for _, s := range append(slices.Clip(n.townships), thinCounty) {
-		n.schedule(byCard[s], func(x *saying, at time.Time) {
-			if waits = append(waits, at.Sub(x.at)); s != thinCounty {
-				passDown(x, at)
+	for _, s := range append(slices.Clip(n.living), thinCounty) {
+		n.schedule(s, byCard[s], func(x *saying, at time.Time) {
+			if x.kind.isText() {
+				waits = append(waits, at.Sub(x.at))
+			}
+			if s != thinCounty {
+				send(thinCounty, x, at, x.readers...)
 			}
 		})
 	}
 	return waits
 }
 
-// schedule fills each short message of a card with the most urgent words that are ready.
-func (n *thinNight) schedule(all []*bareWords, arrived func(*saying, time.Time)) {
+// schedule fills each short message of a site's card with the most urgent words that are ready.
+func (n *thinNight) schedule(card fusion.Site, all []*bareWords, arrived func(*saying, time.Time)) {
 	slices.SortStableFunc(all, func(a, b *bareWords) int { return cmp.Or(a.rank-b.rank, a.ready.Compare(b.ready)) })
 	for slot := (time.Time{}); len(all) > 0; slot = slot.Add(virtual.CardPeriod) {
 		first := slices.MinFunc(all, func(a, b *bareWords) int { return a.ready.Compare(b.ready) })
 		if first.ready.After(slot) {
 			slot = first.ready
 		}
-		room, hears := virtual.CardOctets, make(map[fusion.Site]bool)
-		for _, s := range n.all {
-			hears[s] = n.d.Rand.Float64() >= nightLoss
-		}
+		room, hears := n.octets-bestPacketHead, n.hearers(card, slot)
 		for _, x := range all {
-			if x.ready.After(slot) || x.octets > room {
+			size := min(x.octets+bestRecordHead, n.octets-bestPacketHead)
+			if x.ready.After(slot) || size > room {
 				continue
 			}
-			before := len(x.lacking)
-			room, x.lacking = room-x.octets, slices.DeleteFunc(x.lacking, func(s fusion.Site) bool { return hears[s] })
-			for range before - len(x.lacking) {
-				arrived(x.saying, slot.Add(virtual.CardDelay))
+			room -= size
+			for _, s := range hears {
+				if x.lacking[s]--; x.lacking[s] == 0 {
+					arrived(x.saying, slot.Add(virtual.CardDelay))
+				}
+				if x.lacking[s] <= 0 {
+					delete(x.lacking, s)
+				}
 			}
 		}
 		all = slices.DeleteFunc(all, func(x *bareWords) bool { return len(x.lacking) == 0 })
 	}
 }
 
-func (n *thinNight) judgeWaits() {
-	var all, help, up, down []time.Duration
-	for _, x := range n.said {
-		all = slices.AppendSeq(all, maps.Values(x.waits))
-		for at, wait := range x.waits {
-			switch {
-			case x.rank == helpRank:
-				help = append(help, wait)
-			case at == thinCounty:
-				up = append(up, wait)
-			default:
-				down = append(down, wait)
-			}
-		}
+// hearers lists the sites that get a card's short message.
+func (n *thinNight) hearers(card fusion.Site, at time.Time) []fusion.Site {
+	switch {
+	case card == thinCounty:
+		return slices.DeleteFunc(slices.Clone(n.living), func(s fusion.Site) bool { return n.loses(s, at) })
+	case n.loses(card, at):
+		return nil
 	}
-	report := func(name string, waits []time.Duration) (p95 float64) {
-		slices.Sort(waits)
-		p95 = waits[len(waits)*95/100].Seconds()
-		n.d.Figure(name+"_p50_s", waits[len(waits)/2].Seconds())
-		n.d.Figure(name+"_p95_s", p95)
-		return p95
-	}
-	report("wait_help", help)
-	report("wait_up", up)
-	report("wait_down", down)
-	n.d.AtMost("wait_ratio_p95", report("wait", all)/report("wait_best", n.bestWaits()), 1.5)
+	return []fusion.Site{thinCounty}
 }
