@@ -108,7 +108,7 @@ func (s *warningDesk) openSpoken() error {
 	w.means.Caller, w.voice = w.caller, voice
 	w.means.TestCall = w.caller.TestPerson
 	w.means.Announcer = spoken.Announcer{Talks: s.speech.talks, Voice: voice, Conference: s.people.directory.Duplex,
-		NewID: newID}
+		Dispatches: s.people.directory.Everywhere, NewID: newID}
 	w.means.NoTrunk = w.caller.NoTrunk
 	w.means.NoSpeech = func() bool { return voice.Check() != nil }
 	w.means.OutsideLines = func() int { return s.telephony.noticeLines(w.caller.Trunks()) }

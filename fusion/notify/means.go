@@ -109,6 +109,7 @@ type Speech struct {
 	Recording string // the hash of a stored file that a dispatcher recorded, or empty; it is preferred to Text
 	Level     fusion.Precedence
 	Exercise  string
+	GivesWay  bool // an announcement lets the dispatchers talk first, whatever its Level
 }
 
 // Outcome is how a call ended.

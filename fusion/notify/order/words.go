@@ -74,7 +74,7 @@ func (g *Giver) speak(ctx context.Context, group fusion.Number, text, exercise s
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	g.speeches.replace(g.deps.Joined(group), stop)
-	x := notify.Speech{Text: text, Level: fusion.Flash, Exercise: exercise}
+	x := notify.Speech{Text: text, Level: fusion.Flash, Exercise: exercise, GivesWay: true}
 	if exercise != "" {
 		x.Text, x.Level = "这是演练。"+text+"这是演练。", fusion.Routine // "This is an exercise."
 	}

@@ -23,6 +23,7 @@ const (
 	limitMargin = 2 * time.Second
 	overlap     = time.Second
 	burstPause  = 2500 * time.Millisecond
+	lookEvery   = 100 * time.Millisecond // how often speech that gives way looks for a dispatcher
 )
 
 // Announcer implements notify.Announcer. It asks for the floor with the warning's precedence, so it
@@ -31,6 +32,7 @@ type Announcer struct {
 	Talks      Talks
 	Voice      *Voice
 	Conference func(group fusion.Number) bool // reports whether a group is a conference, which has no floor
+	Dispatches func(unit fusion.Number) bool  // needed only for speech that gives way
 	NewID      func() fusion.ID
 }
 
@@ -43,7 +45,7 @@ func (a Announcer) Announce(ctx context.Context, _ fusion.ID, group fusion.Numbe
 	if err != nil {
 		return nil, err
 	}
-	x := announcement{Announcer: a, talk: fusion.GroupTalk(group), level: s.Level,
+	x := announcement{Announcer: a, talk: fusion.GroupTalk(group), level: s.Level, givesWay: s.GivesWay,
 		leg: &floorLeg{indications: make(chan talk.Indication, 64)}}
 	options := talk.JoinOptions{Name: announcerName, Via: "console", MayTalk: true, Dispatcher: true, Mark: &s.Exercise}
 	if x.seat, err = a.Talks.Join(ctx, x.talk, x.leg, options); err != nil {
@@ -56,17 +58,18 @@ func (a Announcer) Announce(ctx context.Context, _ fusion.ID, group fusion.Numbe
 // announcement is one announcement in one group.
 type announcement struct {
 	Announcer
-	talk  fusion.Talk
-	level fusion.Precedence
-	leg   *floorLeg
-	seat  talk.Seat
+	talk     fusion.Talk
+	level    fusion.Precedence
+	givesWay bool
+	leg      *floorLeg
+	seat     talk.Seat
 }
 
 // speak plays the speech in one or more bursts. It starts over after an interruption, since half a warning
 // may mislead.
 func (x announcement) speak(ctx context.Context, speech []int16) (heard []fusion.Number, err error) {
 	for offset, interruptions := 0, 0; ; {
-		limit, err := x.acquireFloor(ctx)
+		limit, err := x.acquireFloor(ctx, interruptions > 0)
 		if err != nil {
 			return nil, err
 		}
@@ -101,9 +104,12 @@ func (x announcement) speak(ctx context.Context, speech []int16) (heard []fusion
 var errNoFloor = fusion.E(fusion.Busy, "no_floor", "the announcement did not get the floor in time")
 
 // acquireFloor waits for the floor, and returns how long it may be held; 0 is no limit.
-func (x announcement) acquireFloor(ctx context.Context) (time.Duration, error) {
+func (x announcement) acquireFloor(ctx context.Context, wasInterrupted bool) (time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, floorTimeout)
 	defer cancel()
+	if !x.awaitTurn(ctx, wasInterrupted) {
+		return 0, errNoFloor
+	}
 	x.leg.lost() // discards the indications about the previous burst
 	id := x.NewID()
 	x.seat.Request(talk.Request{ID: id, Precedence: x.level})
@@ -129,7 +135,43 @@ func (x announcement) sendBurst(ctx context.Context, pcm []int16) (finished bool
 		return false, err
 	}
 	defer sender.close()
-	return sender.send(pcm, func() bool { return ctx.Err() != nil || x.leg.lost() })
+	look := time.NewTicker(lookEvery)
+	defer look.Stop()
+	return sender.send(pcm, func() bool {
+		select {
+		case <-look.C:
+			return ctx.Err() != nil || x.leg.lost() || x.mustGiveWay()
+		default:
+			return ctx.Err() != nil || x.leg.lost()
+		}
+	})
+}
+
+// mustGiveWay reports whether the speech gives way, and a dispatcher talks or waits for the floor.
+func (x announcement) mustGiveWay() bool {
+	if !x.givesWay {
+		return false
+	}
+	st, _ := x.Talks.State(x.talk)
+	isDispatcher := func(s talk.SeatState) bool { return s.Unit != 0 && x.Dispatches(s.Unit) }
+	return isDispatcher(talk.SeatState{Unit: st.Talker}) || slices.ContainsFunc(st.Queue, isDispatcher)
+}
+
+// awaitTurn waits for a pause once the speech has had to give way, so that it cuts off no answer to the dispatcher.
+func (x announcement) awaitTurn(ctx context.Context, wasInterrupted bool) bool {
+	if gaveWay := x.givesWay && wasInterrupted; !gaveWay && !x.mustGiveWay() {
+		return true
+	}
+	for quiet := time.Duration(0); quiet < burstPause; {
+		if !jobs.Pause(ctx, lookEvery) {
+			return false
+		}
+		quiet += lookEvery
+		if st, _ := x.Talks.State(x.talk); !st.Burst.IsZero() {
+			quiet = 0
+		}
+	}
+	return true
 }
 
 // listeners returns the units in the conversation that can hear now.

@@ -12,7 +12,7 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-const group fusion.Number = 10001
+const group, chief fusion.Number = 10001, 10101
 
 func (s *site) join(t *testing.T, unit fusion.Number) talk.Seat {
 	l := &line{format: codec.Opus}
@@ -21,7 +21,8 @@ func (s *site) join(t *testing.T, unit fusion.Number) talk.Seat {
 }
 
 func (s *site) announce(t *testing.T, speech notify.Speech) []fusion.Number {
-	a := Announcer{Talks: s.talks, Voice: newVoice(), Conference: func(fusion.Number) bool { return false }, NewID: s.newID}
+	a := Announcer{Talks: s.talks, Voice: newVoice(), Conference: func(fusion.Number) bool { return false },
+		Dispatches: func(unit fusion.Number) bool { return unit == chief }, NewID: s.newID}
 	return must(a.Announce(t.Context(), fusion.ID{}, group, speech))
 }
 
@@ -65,6 +66,54 @@ func TestALongAnnouncementKeepsTheTalkLimit(t *testing.T) {
 		s.announce(t, recorded)
 		// The 2.2 s of chime and speech are split 2 s before the limit; the second burst repeats 1 s.
 		if got := s.recordings(announcerName); !slices.Equal(got, []time.Duration{2 * time.Second, 1200 * time.Millisecond}) {
+			t.Errorf("recorded %v", got)
+		}
+	})
+}
+
+// press holds a unit's key for some time, and checks who has the floor 300 ms after the press and just before its end.
+func (s *site) press(t *testing.T, unit fusion.Number, at, length time.Duration, wantTalker fusion.Number) {
+	seat := s.join(t, unit)
+	time.AfterFunc(at, func() { seat.Request(talk.Request{Precedence: fusion.Routine}) })
+	for _, after := range []time.Duration{300 * time.Millisecond, length - time.Millisecond} {
+		time.AfterFunc(at+after, func() {
+			if st, _ := s.talks.State(fusion.GroupTalk(group)); st.Talker != wantTalker {
+				t.Errorf("%s after the press of %s the talker is %s, want %s", after, unit, st.Talker, wantTalker)
+			}
+		})
+	}
+	time.AfterFunc(at+length, seat.Release)
+}
+
+var anOrdersWords = notify.Speech{Recording: "1s", Level: fusion.Flash, GivesWay: true}
+
+func TestAnOrdersWordsStopForADispatcherAndWaitForTheAnswer(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newSite(t, 0)
+		s.press(t, chief, 500*time.Millisecond, 3*time.Second, chief)
+		s.press(t, 10801, 4*time.Second, 3*time.Second, 10801)
+		s.announce(t, anOrdersWords)
+		if got := s.recordings(announcerName); len(got) != 2 || got[1] != 2200*time.Millisecond {
+			t.Errorf("recorded %v", got)
+		}
+	})
+}
+
+func TestAnOrdersWordsDoNotInterruptADispatcher(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newSite(t, 0)
+		s.press(t, chief, 0, 3*time.Second, chief)
+		time.Sleep(time.Second)
+		s.announce(t, anOrdersWords)
+	})
+}
+
+func TestAPressThatConfirmsDoesNotStopAnOrdersWords(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newSite(t, 0)
+		s.press(t, 10801, 500*time.Millisecond, time.Second, 0)
+		s.announce(t, anOrdersWords)
+		if got := s.recordings(announcerName); !slices.Equal(got, []time.Duration{2200 * time.Millisecond}) {
 			t.Errorf("recorded %v", got)
 		}
 	})

@@ -44,6 +44,8 @@ type DeskParty struct {
 	*federation.Desk
 	Group   fusion.Talk
 	Granted atomic.Int64 // ms from the last press to the grant
+	// Patience is how long a press may wait in the floor's queue. Without it, a press that is queued fails.
+	Patience time.Duration
 
 	Mu    sync.Mutex
 	Taken map[fusion.ID]time.Time // when each burst of another talker was announced here
@@ -107,13 +109,24 @@ func (d *DeskParty) Say(n int) func(context.Context, int, bool) error {
 	return func(ctx context.Context, count int, emergency bool) error {
 		defer func() { _ = d.Session.Release(ctx, d.Group) }() // the floor may already be revoked
 		pressed := time.Now()
-		if _, err := d.Press(ctx, sdk.Press{Talks: []fusion.Talk{d.Group}, Emergency: emergency}, talk.Denied,
-			talk.Queued); err != nil {
+		if err := d.getFloor(ctx, emergency); err != nil {
 			return err
 		}
 		d.Granted.Store(time.Since(pressed).Milliseconds())
 		return SpeakAt(ctx, d.Desk, Beeps(n, count, codec.PCMRate))
 	}
+}
+
+func (d *DeskParty) getFloor(ctx context.Context, emergency bool) (err error) {
+	press := sdk.Press{Talks: []fusion.Talk{d.Group}, Emergency: emergency}
+	if d.Patience == 0 {
+		_, err = d.Press(ctx, press, talk.Denied, talk.Queued)
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, d.Patience)
+	defer cancel()
+	_, err = d.Press(ctx, press, talk.Denied)
+	return err
 }
 
 // SpeakAt plays frames of sound into a console's microphone.

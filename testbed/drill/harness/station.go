@@ -120,7 +120,7 @@ func (d *Drill) Screenshot(name string, page *peer.Page) {
 
 // NewPhone starts a telephone and waits until it has registered.
 func (d *Drill) NewPhone(ctx context.Context, s *peer.Server, name, sentence string, unit fusion.Number,
-	a peer.Account) (*Station, error) {
+	a peer.Account, options ...func(*peer.Phone)) (*Station, error) {
 	says, err := speech.Load(sentence)
 	if err != nil {
 		return nil, err
@@ -132,7 +132,11 @@ func (d *Drill) NewPhone(ctx context.Context, s *peer.Server, name, sentence str
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
-	phone, err := d.startBaresip(ctx, dir, peer.Phone{User: a.User, Password: a.Password, Server: s.SIP, Source: silence})
+	settings := peer.Phone{User: a.User, Password: a.Password, Server: s.SIP, Source: silence}
+	for _, set := range options {
+		set(&settings)
+	}
+	phone, err := d.startBaresip(ctx, dir, settings)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}

@@ -56,6 +56,7 @@ func (v *evacuation) giveOrder(ctx context.Context, d *harness.Drill) error {
 		harness.Pause(ctx, 1500*time.Millisecond)); err != nil {
 		return err
 	}
+	d.AtMost("chief_press_to_grant_ms", float64(v.Post.Granted.Load()), 500)
 	var deaf []string
 	for _, p := range listeners {
 		if n, _ := p.Ear.Count(chief.Pitch, since); n < harness.BeepsSaid {

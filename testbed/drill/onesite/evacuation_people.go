@@ -79,6 +79,7 @@ func (v *evacuation) logInChief(ctx context.Context, _ *harness.Drill) error {
 	v.chief = v.Admin.With(v.Post.Client.Token()) // v.Post is the chief's console
 	const chiefsPitch = 0                         // parties "speak" in beeps, each at its own pitch
 	p.Say = v.Post.Say(chiefsPitch)
+	v.Post.Patience = 5 * time.Second // his press is queued until the order's words have stopped
 	v.All = append(v.All, p)
 	return nil
 }

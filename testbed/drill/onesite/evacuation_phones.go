@@ -27,7 +27,7 @@ func (v *evacuation) connectTelephones(ctx context.Context, d *harness.Drill) er
 		if err := errors.Join(err, harness.AddMember(ctx, v.Admin, v.Command, p.unit)); err != nil {
 			return err
 		}
-		s, err := d.NewPhone(ctx, v.Server, p.name, "brigade", p.unit, account)
+		s, err := d.NewPhone(ctx, v.Server, p.name, "brigade", p.unit, account, withOneLine)
 		if err != nil {
 			return err
 		}
@@ -51,6 +51,9 @@ func (v *evacuation) connectTelephones(ctx context.Context, d *harness.Drill) er
 	}
 	return dialling.Wait()
 }
+
+// withOneLine makes a telephone busy for the order's call list, since baresip sends its keys to a call that rings.
+func withOneLine(p *peer.Phone) { p.SingleCall = true }
 
 // followRecording reads a telephone's recording while it is being written, and passes the sound to an ear.
 func followRecording(ctx context.Context, phone *peer.Baresip, e *harness.Ear) {
