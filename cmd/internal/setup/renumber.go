@@ -52,14 +52,18 @@ func (u *session) renumberRecord(ctx context.Context, d *datadir.Dir) error {
 	if err := u.checkAlone(d); err != nil {
 		return err
 	}
+	from, to := u.site.Number, d.Config.Site.Number
+	change, err := state.Look(d.Record, func(v *state.View) (*renumber.Site, error) { return renumber.New(v, from, to) })
+	if err != nil {
+		return err
+	}
 	// Open pages know the old numbers, so everybody logs in again.
-	err := errors.Join(d.Record.Close(), os.RemoveAll(d.KeyFile("sessions.json")))
+	err = errors.Join(d.Record.Close(), os.RemoveAll(d.KeyFile("sessions.json")))
 	d.Record = nil
 	if err != nil {
 		return err
 	}
-	from, to := u.site.Number, d.Config.Site.Number
-	if err := cluster.Rewrite(ctx, d.RecordConfig(), renumber.New(from, to).Record); err != nil {
+	if err := cluster.Rewrite(ctx, d.RecordConfig(), change.Record); err != nil {
 		return err
 	}
 	if d.Record, err = cluster.Open(ctx, d.RecordConfig()); err != nil {

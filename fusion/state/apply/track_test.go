@@ -116,7 +116,7 @@ func TestATrackFollowsMergingAndRenumbering(t *testing.T) {
 	}
 	s.walk(10002, 1)
 	s.do(command.PeopleMerge, state.PeopleMerge{From: 10003, Into: 10002})
-	renumbering := renumber.New(1, 7)
+	renumbering := must[*renumber.Site](t)(renumber.New(s.view(), 1, 7))
 	err := s.mem.Scan(nil, nil, false, func(k, v []byte) (bool, error) {
 		k, v, err := renumbering.Record(k, v)
 		if err == nil && v != nil {

@@ -1,6 +1,8 @@
 package matter
 
 import (
+	"cmp"
+
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 )
@@ -29,6 +31,11 @@ func AboutPerson(unit fusion.Number, number string, o Object, id fusion.ID, exer
 		return About("number", number, exercise)
 	}
 	return About(string(o), id.String(), exercise)
+}
+
+// aboutRadio is About for the radio that has raised an alert behind a gateway's unit.
+func aboutRadio(gateway fusion.Number, a state.Alert) fusion.ID {
+	return About("device", gateway.String()+cmp.Or(a.Device, a.ID.String()), a.Exercise)
 }
 
 // SupportID is the Part.ID of a unit's need for support.

@@ -83,7 +83,7 @@ func (b *Book) causeOfAlert(a state.Alert) cause {
 	case x.Carrier:
 		x.about = cmp.Or(a.Matter(), a.ID) // see CarrierID
 	case number == "" && PersonBehind(b.store, x.Unit) != x.Unit: // one of a gateway's radios
-		x.about = About("device", x.Unit.String()+cmp.Or(a.Device, a.ID.String()), x.exercise)
+		x.about = aboutRadio(x.Unit, a)
 	default:
 		x.about = b.aboutSender(x, number)
 	}

@@ -136,6 +136,7 @@ func dutyLayouts() []recordLayout {
 		{table.Plan, "D NUMBER", nil},
 		{table.Signoff, "", renumbered[state.Signoff]},
 		{table.Matter, "m", renumbered[matter.Matter]},
+		{table.Matter, "p ID", nil},
 		{table.MatterEnded, "", nil},
 		{table.Report, "r", renumbered[state.Report]},
 		{table.Report, "c", renumbered[state.ReportChain]},

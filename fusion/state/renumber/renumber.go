@@ -1,6 +1,7 @@
 package renumber
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"reflect"
@@ -13,6 +14,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/matter"
 	"github.com/guantong-net/guantong/fusion/state/refuse"
 )
 
@@ -21,11 +23,17 @@ import (
 type Site struct {
 	from, to fusion.Site
 	layouts  map[kv.Table][]recordLayout
+	ids      map[fusion.ID]fusion.ID // those that are derived from a number, and so can't be changed by themselves
+	keys     map[string]kv.Key       // those that have only a piece of such an ID
 }
 
-// New makes the renumbering between two different site numbers.
-func New(from, to fusion.Site) *Site {
-	r := &Site{from: from, to: to, layouts: make(map[kv.Table][]recordLayout)}
+// New makes the renumbering between two different site numbers. v shows the record before it.
+func New(v *state.View, from, to fusion.Site) (_ *Site, err error) {
+	r := &Site{from: from, to: to, layouts: make(map[kv.Table][]recordLayout), keys: make(map[string]kv.Key)}
+	r.ids, err = kv.Ask(v.Reader(), func(s kv.Source) map[fusion.ID]fusion.ID { return matter.RenumberedIDs(s, r.number) })
+	for before, after := range r.ids {
+		r.keys[string(matter.AboutKey(before))] = matter.AboutKey(after)
+	}
 	for _, l := range slices.Concat(peopleLayouts(), trafficLayouts(), dutyLayouts()) {
 		r.layouts[l.table] = append(r.layouts[l.table], l)
 	}
@@ -35,11 +43,14 @@ func New(from, to fusion.Site) *Site {
 	for _, t := range tablesDroppedByRenumbering() {
 		r.layouts[t] = append(r.layouts[t], recordLayout{table: t, value: dropRecord})
 	}
-	return r
+	return r, err
 }
 
 // Record returns a record as it is under the new number. A nil value deletes it.
 func (r *Site) Record(key, value []byte) (newKey, newValue []byte, err error) {
+	if changed := r.keys[string(key)]; changed != nil {
+		return changed, value, nil
+	}
 	layouts, known := r.layouts[kv.Table(key[0])]
 	if !known {
 		return nil, nil, fmt.Errorf("table %#x can't be renumbered", key[0])
@@ -80,6 +91,8 @@ func (r *Site) key(old []byte, pattern string) (kv.Key, error) {
 				return nil, refuse.Conflict("number_taken", "the record names %d already, which belongs to site %d", n, r.to)
 			}
 			out = out.Number(r.number(n))
+		case part == "ID":
+			out = out.ID(r.id(fusion.ID(rest[:width])))
 		default:
 			out = append(out, rest[:width]...)
 		}
@@ -97,6 +110,8 @@ func (r *Site) number(n fusion.Number) fusion.Number {
 	}
 	return fusion.NewNumber(r.to, n.Local())
 }
+
+func (r *Site) id(id fusion.ID) fusion.ID { return cmp.Or(r.ids[id], id) }
 
 func (r *Site) site(s fusion.Site) fusion.Site {
 	if s == r.from {
@@ -164,6 +179,12 @@ func (r *Site) change(pointer any) {
 		*x = r.number(*x)
 	case *fusion.Site:
 		*x = r.site(*x)
+	case *fusion.ID:
+		*x = r.id(*x)
+	case *state.Alert:
+		if about := x.Matter(); !about.IsZero() {
+			x.Device = state.CarrierDevice + r.id(about).String()
+		}
 	case *state.Attendee:
 		x.Who = r.digits(x.Who)
 	case *state.Minute:
