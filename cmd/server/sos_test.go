@@ -140,9 +140,9 @@ func (s *sosScene) checkSOSWithoutGroup() {
 	s.pressSOS("sent")
 	first := s.awaitAlert(0)
 	awaitText(s.t, s.desk, fmt.Sprintf(`[data-testid="alert-%s"]`, first.ID), "Wang")
-	s.checkCallFromAlert()
 	s.must(s.desk.Click(s.ctx, "matter-more"), s.desk.Click(s.ctx, "alert-"+first.ID.String()+"-write"),
 		s.desk.Until(s.ctx, `document.activeElement.dataset.testid === 'message-input'`))
+	s.checkCallFromAlert() // last, since its recording joins the row a moment later, and moves the buttons below
 	s.must(s.desk.Click(s.ctx, "alert-"+first.ID.String()+"-ack"), s.awaitSOSState("confirmed"))
 	taken := time.UnixMilli(int64(s.awaitAlert(0).AckedAt)).In(fusion.Beijing())
 	s.awaitPhoneText("sos", "已接手 "+taken.Format("15:04"))

@@ -7,7 +7,7 @@ import { useSession } from '../session/store'
 import WayLines from '../thin/WayLines.vue'
 import { takeDropped } from '../ui/drop'
 import { explain } from '../ui/fault'
-import { offerFocus } from '../ui/focus'
+import { giveFocus } from '../ui/focus'
 import { toast } from '../ui/toast'
 import { octets } from '../ui/time'
 import type { Num } from '../wire/types'
@@ -46,7 +46,7 @@ const field = ref<HTMLElement>()
 // Another page can ask for the cursor in this thread's field by setting `messages.cursorTo`.
 watchPostEffect(() => {
   if (!field.value || props.thread === undefined || messages.cursorTo !== props.thread) return
-  offerFocus(field.value)
+  giveFocus(field.value)
   messages.cursorTo = undefined
 })
 

@@ -16,6 +16,8 @@ export function focusSafely(element: HTMLElement): void {
 /** A dialog that opens later than this after the user's last command wasn't asked for. */
 const ASKED_WITHIN_MS = 3000
 let commandedAt = -Infinity
+/** Whether the user has typed since their last command. */
+let hasTyped = false
 /** The element that the page has focused, until the user types or clicks. */
 let offered: EventTarget | undefined
 
@@ -24,7 +26,12 @@ let offered: EventTarget | undefined
  * appears by itself leaves the focus where it is.
  */
 export function offerFocus(to: HTMLElement | null | undefined): void {
-  if (!to || performance.now() - commandedAt > ASKED_WITHIN_MS) return
+  if (performance.now() - commandedAt <= ASKED_WITHIN_MS) giveFocus(to)
+}
+
+/** Focuses an element that the user has asked for, however long it took to appear, unless they have typed since. */
+export function giveFocus(to: HTMLElement | null | undefined): void {
+  if (!to || hasTyped) return
   to.focus()
   if (to.ownerDocument.activeElement === to) offered = to
 }
@@ -35,13 +42,13 @@ export const isOffered = (target: EventTarget | null): boolean => target === off
 /** Follows the user's commands for offerFocus. Returns a function that stops it. */
 export function followCommands(host: Window = window): () => void {
   const listeners = new Listeners({ capture: true })
-  const command = () => { commandedAt = performance.now() }
+  const command = () => { commandedAt = performance.now(); hasTyped = false }
   listeners.add(host, 'click', command)
   listeners.add(host, 'change', command)
   listeners.add(host, 'keydown', (e) => {
     if (e.altKey || e.ctrlKey || e.metaKey || e.key === 'Enter' || e.key === '?') command()
   })
-  listeners.add(host, 'input', () => { commandedAt = -Infinity })
+  listeners.add(host, 'input', () => { hasTyped = true })
   for (const type of ['input', 'compositionstart', 'pointerdown', 'focusin'] as const) {
     listeners.add(host, type, () => { offered = undefined })
   }

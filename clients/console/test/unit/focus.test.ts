@@ -1,6 +1,6 @@
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { nextTick } from 'vue'
-import { focusSafely, keepFocus } from '../../src/ui/focus'
+import { focusSafely, followCommands, giveFocus, keepFocus, offerFocus } from '../../src/ui/focus'
 import { at } from './page'
 
 const page = () => {
@@ -25,4 +25,19 @@ it('never focuses a button that ends something', () => {
   expect(document.activeElement).toBe(at('card'))
   focusSafely(at('answer'))
   expect(document.activeElement).toBe(at('answer'))
+})
+it('gives the focus that was asked for however late, unless the user has typed since', () => {
+  page()
+  const stop = followCommands()
+  at('card').click()
+  const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 60e3)
+  offerFocus(at('answer'))
+  expect(document.activeElement).not.toBe(at('answer'))
+  giveFocus(at('answer'))
+  expect(document.activeElement).toBe(at('answer'))
+  at('answer').dispatchEvent(new Event('input'))
+  giveFocus(at('hang'))
+  expect(document.activeElement).toBe(at('answer'))
+  clock.mockRestore()
+  stop()
 })
