@@ -24,8 +24,8 @@ func (s *deliveryRoutes) subject() subject {
 				summary: "The progress of a message, an order or a signed report with everybody who was meant. It " +
 					"names the sites and people that aren't reached, with the reason and what to do instead."},
 			{pattern: "GET /plan-runs/{id}/deliveries", handler: withID(asActor1(paged1(s.deliveries.OfSteps))),
-				summary: "The progress of each step of a run that is meant for somebody, with at most 200 names " +
-					"each."},
+				summary: "The progress of each step of a run that is meant for somebody or needs a dispatcher, " +
+					"with at most 200 names each."},
 			{pattern: "GET /unarrived-reports", handler: answer(asActor0(paged0(s.deliveries.UnarrivedReports))),
 				summary: "The reports that this site has signed and the site above doesn't have yet."},
 		},

@@ -88,21 +88,27 @@ func summaryOf(
 	return none, fusion.E(fusion.NotFound, "delivery_unknown", "there is no such message, order or signed report")
 }
 
-// OfSteps summarises each step of a run that is meant for somebody.
-func (ds *Deliveries) OfSteps(_ context.Context, by *dispatch.Actor, run fusion.ID) ([]delivery.Summary, error) {
+// OfSteps summarises each step of a run that is meant for somebody, or needs a dispatcher.
+func (ds *Deliveries) OfSteps(_ context.Context, by *dispatch.Actor, id fusion.ID) ([]delivery.Summary, error) {
 	if err := by.NeedSeesAll(); err != nil {
 		return nil, err
 	}
 	return readDeliveries(ds, by, func(v *state.View, reader *delivery.Reader) ([]delivery.Summary, error) {
-		if _, err := v.PlanRun(run); err != nil {
-			return nil, err
-		}
-		steps, err := v.RunSteps(run)
+		run, err := v.PlanRun(id)
 		if err != nil {
 			return nil, err
 		}
+		steps, err := v.RunSteps(id)
+		summaries := []delivery.Summary{}
 		reader.Names = state.MaxAsked
-		return reader.Steps(steps)
+		for _, step := range steps {
+			if s, there, err := reader.StepWithTrouble(step, run, steps); err != nil {
+				return nil, err
+			} else if there {
+				summaries = append(summaries, s)
+			}
+		}
+		return summaries, err
 	})
 }
 

@@ -81,31 +81,22 @@ func (g *collector) steps() error {
 			return err
 		}
 		for _, step := range steps {
-			if !stillCounts(step, run, steps) {
+			if !g.reader.MayNeedSomebody(step, run, steps) {
 				continue
 			}
-			summaries, err := g.reader.Steps([]state.RunStep{step})
+			s, _, err := g.reader.StepWithTrouble(step, run, steps)
 			if err != nil {
 				return err
 			}
-			if len(summaries) == 0 || summaries[0].State != delivery.Unreachable {
+			if s.Trouble == "" || len(s.Unreached)+s.More == 0 {
 				continue
 			}
-			s := summaries[0]
 			items = append(items, wire.SituationItem{ID: step.ID().String(), What: state.MarkedText(step.Exercise, step.Step.Title),
 				Since: step.Began, Count: len(s.Unreached) + s.More, Names: namesOf(s.Unreached)})
 		}
 	}
 	g.add("step", oldestFirst(items))
 	return err
-}
-
-// stillCounts reports whether a step has acted at the present level, and wasn't repeated since.
-func stillCounts(step state.RunStep, run state.PlanRun, all []state.RunStep) bool {
-	acted := step.State == state.StepDone || step.State == state.StepAsked
-	// Level 1 is the highest, and includes the steps of the levels with greater numbers.
-	return acted && step.Step.Level >= run.Level &&
-		!slices.ContainsFunc(all, func(other state.RunStep) bool { return other.Repeats == step.N })
 }
 
 // addDelivery adds the sites that an order doesn't reach, and those who may lack its words.

@@ -1,8 +1,6 @@
 package queue
 
 import (
-	"slices"
-
 	"github.com/guantong-net/guantong/fusion/notify/delivery"
 	"github.com/guantong-net/guantong/fusion/state"
 )
@@ -27,33 +25,15 @@ func (r *reader) stuckSteps() error {
 
 // troubleOf returns Overdue if a step's answers are late, Unconfirmed if it has failed or misses somebody, or "".
 func (r *reader) troubleOf(step state.RunStep, run state.PlanRun, all []state.RunStep) Kind {
-	isLate := step.State == state.StepAsked && step.Deadline() != 0 && r.Now > step.Deadline()
-	isRepeated := slices.ContainsFunc(all, func(other state.RunStep) bool { return other.Repeats == step.N })
-	applies := step.Step.InForce(run.Level) && !isRepeated
-	stillWarns := step.Step.Kind == state.WarningStep && !isRepeated // a warning outlasts a lowered response
-	var s delivery.Summary
-	if isLate || applies || stillWarns {
-		s = r.summaryOf(step)
-	}
-	switch {
-	case s.Ended != "":
+	if !r.delivery.MayNeedSomebody(step, run, all) {
 		return ""
-	case isLate:
+	}
+	s, _, err := r.delivery.StepWithTrouble(step, run, all)
+	switch r.source.Fail(err); s.Trouble {
+	case "":
+		return ""
+	case delivery.StepLate:
 		return Overdue
-	case s.State == delivery.Unreachable, applies && step.State == state.StepFailed:
-		return Unconfirmed
 	}
-	return ""
-}
-
-// summaryOf is zero for a step that hasn't acted, or concerns nobody.
-func (r *reader) summaryOf(step state.RunStep) (s delivery.Summary) {
-	if step.State != state.StepDone && step.State != state.StepAsked {
-		return s
-	}
-	summaries, err := r.delivery.Steps([]state.RunStep{step})
-	if r.source.Fail(err); len(summaries) > 0 {
-		s = summaries[0]
-	}
-	return s
+	return Unconfirmed
 }

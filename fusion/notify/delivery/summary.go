@@ -153,6 +153,8 @@ type Summary struct {
 	SignalOnly []string `json:"signal_only,omitempty"`
 	// Ended says that a step's warning was lifted or has expired, so nobody needs to pass it on.
 	Ended state.NoticeEnd `json:"ended,omitempty"`
+	// Trouble says why a step needs a dispatcher. Only the list of a run's steps has it.
+	Trouble Trouble `json:"trouble,omitempty"`
 }
 
 // conclude sets Totals, State and Done. A site never confirms for its people, so its arrival is all that counts.
