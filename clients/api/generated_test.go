@@ -123,6 +123,7 @@ var otherNames = map[string]string{
 	"delivery.State": "DeliveryState", "delivery.Reason": "DeliveryReason", "delivery.Advice": "DeliveryAdvice",
 	"matter.Kind": "QueueKind", "matter.Matter": "StoredMatter", "wire.Matter": "NamedMatter", "matter.Part": "MatterPart",
 	"matter.State": "MatterState", "matter.Result": "MatterResult", "matter.Object": "MatterObject",
+	"matter.Handling": "MatterHandling",
 }
 
 // typeNames gives each Go type one name, which no other type has.

@@ -90,10 +90,10 @@ func (ms *Matters) Ended(by *dispatch.Actor, before fusion.ID, limit int) ([]wir
 func withNames(v *state.View, m matter.Matter) wire.Matter {
 	x := wire.Matter{Matter: m, Names: map[string]string{}}
 	if m.TakenBy != "" {
-		x.Names[m.TakenBy] = v.NameOfUser(m.TakenBy)
+		x.Names[m.TakenBy] = matter.NameOf(v, m.FarNames, m.TakenBy)
 	}
 	for _, r := range m.Results {
-		x.Names[r.By] = v.NameOfUser(r.By)
+		x.Names[r.By] = matter.NameOf(v, m.FarNames, r.By)
 	}
 	return x
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/duty/queue"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/matter"
 )
 
 // waiting shows the duty room's queue, also in the rows that released screens know. The words and numbers of texts,
@@ -24,6 +25,7 @@ func (g *collector) waiting() error {
 			if p.Object == queue.AlertObject && p.TakenBy != "" {
 				p.TakenBy = cmp.Or(item.Lead.TakenBy, p.TakenBy) // it may have been passed on
 			}
+			p.TakenBy = matter.NameOf(g.view, item.FarNames, p.TakenBy)
 			if !isRepeat && hasReleasedRow(p) {
 				byObject[p.Object] = append(byObject[p.Object], p)
 			}
@@ -59,7 +61,7 @@ func rowsOf(parts []queue.QueuePart, row func(queue.QueuePart) wire.SituationIte
 func (g *collector) alertRows(parts []queue.QueuePart) []wire.SituationItem {
 	rows := rowsOf(parts, func(p queue.QueuePart) wire.SituationItem {
 		x := wire.SituationItem{ID: p.Key, State: string(state.AlertRaised), Who: p.Who,
-			Where: g.name(p.Group), By: g.view.NameOfUser(p.TakenBy), Since: p.Since, Exercise: p.Exercise}
+			Where: g.name(p.Group), By: p.TakenBy, Since: p.Since, Exercise: p.Exercise}
 		if p.TakenBy != "" {
 			x.State = string(state.AlertAcknowledged)
 		}
@@ -140,10 +142,20 @@ func (g *collector) matters(items []queue.QueueItem) {
 			q.Lives++
 		}
 		if len(q.Items) < maxItems {
-			q.Items = append(q.Items, wire.SituationMatter{ID: x.ID, Lead: g.forVisitors(leadOf(x))})
+			q.Items = append(q.Items, g.matterOf(x))
 		}
 	}
 	g.out.Queue = q
+}
+
+func (g *collector) matterOf(x queue.QueueItem) wire.SituationMatter {
+	nameOf := func(user string) string { return matter.NameOf(g.view, x.FarNames, user) }
+	shown := wire.SituationMatter{ID: x.ID, Lead: forVisitors(leadOf(x)), EndedBy: nameOf(x.EndedBy)}
+	shown.Lead.TakenBy = nameOf(x.Lead.TakenBy)
+	for _, h := range x.Below {
+		shown.Below = append(shown.Below, matter.Handling{By: nameOf(h.By), Ended: h.Ended})
+	}
+	return shown
 }
 
 // leadOf prefers a report or a need for support to the text that announces it, whose words a screen doesn't get.
@@ -152,19 +164,17 @@ func leadOf(x queue.QueueItem) queue.QueuePart {
 		return p.Object == queue.ReportObject || p.Kind == queue.Support
 	})
 	if x.Lead.Object == queue.MessageObject && i >= 0 {
-		lead := x.Parts[i]
-		lead.TakenBy = x.Lead.TakenBy
-		return lead
+		return x.Parts[i]
 	}
 	return x.Lead
 }
 
 // forVisitors copies what everybody in the room may read. It leaves out locations, telephone numbers, callers, and the
 // words of texts, of calls for help, and of warnings that aren't issued yet.
-func (g *collector) forVisitors(p queue.QueuePart) queue.QueuePart {
+func forVisitors(p queue.QueuePart) queue.QueuePart {
 	shown := queue.QueuePart{Kind: p.Kind, Object: p.Object, Key: p.Key, Since: p.Since, Incident: p.Incident,
 		Count: p.Count, Total: p.Total, Colour: p.Colour, Step: p.Step, Due: p.Due, Exercise: p.Exercise,
-		Stage: p.Stage, TakenBy: g.view.NameOfUser(p.TakenBy), Carrier: p.Carrier}
+		Stage: p.Stage, Carrier: p.Carrier}
 	if p.Object != queue.CallObject && p.Kind != queue.Text && p.Kind != queue.Zone {
 		shown.Who, shown.Outside = p.Who, p.Outside
 	}

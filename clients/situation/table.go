@@ -119,10 +119,10 @@ func isCut(link string) bool {
 
 func (t *table) row(site fusion.Site) *wire.SituationRow { return cmp.Or(t.rowOf[site], t.own) }
 
-// addCalls counts the queue's items in which a life is at risk.
+// addCalls counts the queue's open calls for help.
 func (t *table) addCalls(items []queue.QueueItem, exercise string) {
 	for _, item := range items {
-		if p := item.Lead; p.Kind.RisksLife() && p.Exercise == exercise {
+		if p := item.Lead; item.IsOpenCall() && p.Exercise == exercise {
 			row := t.row(p.Site())
 			x := row.Figures[calls]
 			row.Figures[calls] = wire.SituationFigure{Count: x.Count + 1, At: state.Earliest(x.At, p.Since)}
@@ -169,7 +169,7 @@ func (t *table) addToldCalls(v *state.View, items []queue.QueueItem) error {
 func keysOfCalls(r kv.Source, items []queue.QueueItem) map[uint64]bool {
 	untaken := map[uint64]bool{}
 	for _, item := range items {
-		if item.Lead.Kind.RisksLife() && item.Lead.Exercise == "" {
+		if item.IsOpenCall() && item.Lead.Exercise == "" {
 			m, _ := matter.Get(r, item.ID)
 			for _, key := range queue.CallKeys(r, m) {
 				untaken[key] = untaken[key] || item.IsUntakenLife()

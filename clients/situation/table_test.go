@@ -164,6 +164,21 @@ func TestACallForHelpThatATownshipHasTakenCountsAbove(t *testing.T) {
 	r.want(city, "county: calls=0", "city: calls=0", ": calls=0")
 }
 
+func TestACallForHelpThatEndedElsewhereIsShownAsEndedAndNotCounted(t *testing.T) {
+	r := newRegion(t)
+	township := r.Sites[hill]
+	sos := township.Do(command.AlertRaise, state.Alert{})
+	township.Do(command.AlertEscalate, state.AlertChange{ID: sos, Stage: 3})
+	r.run(time.Minute)
+	township.Do(command.AlertAck, state.AlertChange{ID: sos})
+	township.Do(command.AlertClear, state.AlertChange{ID: sos, Result: "已救出"})
+	r.tell(hill)
+	if q := r.situation(county).Queue; len(q.Items) != 1 || q.Items[0].EndedBy != "hill zhiban" || q.Lives != 0 {
+		t.Errorf("the county's screen has %+v", q)
+	}
+	r.want(county, "river: calls=0", "hill: calls=0", "county: calls=0", ": calls=0")
+}
+
 func TestAnUnknownFigureIsAbsentAndALateOneMarked(t *testing.T) {
 	r := newRegion(t)
 	r.report(river, fusion.ID{}, counts{"moved": 86}, "")

@@ -4,6 +4,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/duty/queue"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/matter"
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
@@ -51,7 +52,9 @@ type SituationQueue struct {
 type SituationMatter struct {
 	ID fusion.ID `json:"id"` // as in GET /queue
 	// Lead lacks locations, telephone numbers and the words of texts. Its taken_by is a person's name.
-	Lead queue.QueuePart `json:"lead"`
+	Lead    queue.QueuePart   `json:"lead"`
+	EndedBy string            `json:"ended_by,omitempty"` // the name of whoever has ended it, if it only waits to be read
+	Below   []matter.Handling `json:"below,omitempty"`    // as in GET /queue, with names and without results
 }
 
 // SituationWarning is a warning in force.

@@ -115,6 +115,9 @@ type ReportSource struct {
 	Thread fusion.ID   `cbor:"2,keyasint"`
 }
 
+// ReportRef names a report in the ledger.
+func ReportRef(id fusion.ID) string { return "report " + id.String() }
+
 // BriefOp is a report's title and figures. The op's own ID is that of the report, which saves 16 octets.
 type BriefOp struct {
 	Coded  []byte     `cbor:"1,keyasint"` // the binary form of package report

@@ -121,14 +121,20 @@ func (v *View) User(name string) (User, error) {
 // NameOfUser gives the name of a user's unit. A user of another site, such as "wang@3", gets that site's name.
 func (v *View) NameOfUser(user string) string {
 	if name, number, isFar := strings.Cut(user, "@"); isFar {
-		site, _ := strconv.ParseUint(number, 10, 16) // an unknown site keeps the name as it is
-		if p, err := v.Peer(fusion.Site(site)); err == nil {
-			return p.Name + " " + name
-		}
+		return v.NameAtSite(name, number)
 	}
 	account, _ := v.User(user)
 	unit, _ := v.Unit(account.Unit)
 	return cmp.Or(unit.Label(), user)
+}
+
+// NameAtSite puts a site's name before that of one of its people. The site is given as SiteName writes it.
+func (v *View) NameAtSite(name, site string) string {
+	number, _ := strconv.ParseUint(site, 10, 16) // an unknown site is shown by its number
+	if p, err := v.Peer(fusion.Site(number)); err == nil {
+		return p.Name + " " + name
+	}
+	return name + "@" + site
 }
 
 // UsersOf lists the users who log in as a unit.

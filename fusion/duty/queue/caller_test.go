@@ -166,6 +166,7 @@ func TestACallersWordsFollowTheirSOSToTheSiteThatTakesIt(t *testing.T) {
 	c.above.end(c.wantMatter(c.above, queue.SOS, "zhiban"), "已救出")
 	c.run(5 * time.Second)
 	c.wantEmpty(c.above)
+	d.markRead(c.wantMatter(d, queue.SOS, "zhiban@1"))
 	c.wantEmpty(d)
 }
 
@@ -188,6 +189,7 @@ func TestWordsThatTheirOwnSiteSeesToAlarmNobodyAbove(t *testing.T) {
 	c.above.wantUntaken(0)
 	d.end(c.wantMatter(d, queue.SOS, "zhiban"), "已救出")
 	c.run(5 * time.Second)
+	c.above.markRead(c.wantMatter(c.above, queue.SOS, "zhiban@2"))
 	c.wantEmpty(c.above)
 }
 

@@ -16,7 +16,7 @@ func OwnCalls(r kv.Source, self fusion.Site) *state.OpenCalls {
 	var calls state.OpenCalls
 	for _, m := range matter.Major(r, "", kv.NoLimit) {
 		lead, untaken := m.Lead(), m.State == matter.Waiting
-		if !m.Kind.RisksLife() || m.Exercise != "" || cmp.Or(lead.Unit.Site(), self) != self {
+		if !m.Kind.RisksLife() || m.EndedBy != "" || m.Exercise != "" || cmp.Or(lead.Unit.Site(), self) != self {
 			continue
 		}
 		calls.Count, calls.Since = calls.Count+1, state.Earliest(calls.Since, max(lead.Since, 0))

@@ -51,6 +51,7 @@ func TestACarrierIsTakenAndEndedWithItsPleaEverywhere(t *testing.T) {
 	c.wantMatter(c.above, queue.Plea, "zhiban@2")
 	c.below.end(c.wantMatter(c.below, queue.Plea, "zhiban"), "误报")
 	c.run(5 * time.Second)
+	c.above.markRead(c.wantMatter(c.above, queue.Plea, "zhiban@2"))
 	if below, above := c.items(c.below), c.items(c.above); len(below)+len(above) != 0 {
 		t.Errorf("still in the queues: %+v, %+v", below, above)
 	}

@@ -32,14 +32,21 @@ type QueueItem struct {
 	TakenAt state.Millis    `json:"taken_at,omitempty"` // since when its taker answers for it
 	Safe    state.Millis    `json:"safe,omitempty"`     // when the caller said that they are safe
 	Results []matter.Result `json:"results,omitempty"`  // of those who have ended it elsewhere, or one of its alerts
+	// EndedBy is the user who has ended it, if it only waits to be read.
+	EndedBy  string            `json:"ended_by,omitempty"`
+	Below    []matter.Handling `json:"below,omitempty"`     // who handles its incident at the sites that have reported it
+	FarNames map[string]string `json:"far_names,omitempty"` // of the other sites' users in it, as far as they are known
 	// Figures has its incident's moved, trapped, injured, missing and dead, as far as they were reported.
 	Figures map[string]int `json:"figures,omitempty"`
 
 	place string
 }
 
+// IsOpenCall reports whether a life is at risk, and nobody has ended the item.
+func (x QueueItem) IsOpenCall() bool { return x.Lead.Kind.RisksLife() && x.EndedBy == "" }
+
 // IsUntakenLife reports whether a life is at risk, and nobody has taken the item.
-func (x QueueItem) IsUntakenLife() bool { return x.Lead.Kind.RisksLife() && x.Lead.TakenBy == "" }
+func (x QueueItem) IsUntakenLife() bool { return x.IsOpenCall() && x.Lead.TakenBy == "" }
 
 // Place sorts items. It also serves as the cursor of a page.
 func (x QueueItem) Place() string { return x.place }
@@ -136,6 +143,7 @@ func (r *reader) itemOfMatter(m matter.Matter, others []QueuePart) QueueItem {
 	x := gather(m.ID, append(parts, others...))
 	x.Lead, x.place = lead, m.Place().String()
 	x.State, x.News, x.TakenAt, x.Safe, x.Results = m.State, m.News, m.TakenAt, m.Safe, m.Results
+	x.EndedBy, x.Below, x.FarNames = m.EndedBy, m.Below, m.FarNames
 	if !m.Incident.IsZero() {
 		x.Figures, _ = toll.Of(state.ReportsOf(r.source, m.Incident))
 	}

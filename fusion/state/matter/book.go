@@ -58,7 +58,7 @@ func (b *Book) load(id fusion.ID) *Matter {
 		return nil
 	}
 	own := stored // other readers share the slices of a decoded record
-	own.Parts, own.Results = slices.Clone(own.Parts), slices.Clone(own.Results)
+	own.Parts, own.Results, own.Below = slices.Clone(own.Parts), slices.Clone(own.Results), slices.Clone(own.Below)
 	return b.track(&Change{Before: stored, After: own})
 }
 
@@ -128,7 +128,7 @@ func (b *Book) remove(m *Matter, i int) {
 
 // Hand makes a user the one who answers for a matter.
 func (b *Book) Hand(m *Matter, user string) {
-	if m.TakenBy == user {
+	if m.Seen = m.Seen || IsLocal(user); m.TakenBy == user {
 		return
 	}
 	m.TakenBy, m.TakenAt, m.Position, m.Passed = user, b.now, 0, false
@@ -150,6 +150,7 @@ func (b *Book) Pass(m *Matter, user string) {
 // Take notes that a user has seen a matter up to a count of news (Matter.News). It marks only the parts that are read
 // in the matter. The others, such as alerts and texts, change when their own objects do.
 func (b *Book) Take(m *Matter, user string, news int) {
+	m.Seen = m.Seen || !slices.ContainsFunc(m.Parts, func(p Part) bool { return p.risksLife() && p.N > news })
 	for i := range m.Parts {
 		if p := &m.Parts[i]; p.N <= news && b.isReadInMatter(*p) {
 			p.Unread = false
@@ -197,6 +198,7 @@ type Told struct {
 	Passed  state.Millis // when it was passed to TakenBy; 0: they took it while it waited
 	Result  Result       // By is empty unless the matter has ended there
 	Safe    bool
+	Names   map[string]string // of the users above
 }
 
 // Hear notes what another site tells of a part, if mayTell allows it. An unread part stays owed until it is read here.
@@ -211,6 +213,7 @@ func (b *Book) Hear(part fusion.ID, t Told, mayTell func(Part) bool) {
 	if t.Result.By != "" {
 		m.AddResult(t.Result)
 	}
+	m.noteNames(t.Names)
 	if !m.noteStamp(t.From, t.Stamp) {
 		return
 	}
@@ -222,6 +225,31 @@ func (b *Book) Hear(part fusion.ID, t Told, mayTell func(Part) bool) {
 	if t.Safe && m.Safe == 0 && m.State != Ended && !m.hasCallForHelpAfter(i) {
 		m.Safe = b.now
 	}
+}
+
+// maxFarUsers is far more than the other sites' users who have to do with one matter.
+const maxFarUsers = 32
+
+func (m *Matter) noteNames(names map[string]string) {
+	if len(names) > 0 && len(m.FarNames) < maxFarUsers {
+		m.FarNames = maps.Collect(maps.All(m.FarNames)) // other readers share the map of a decoded record
+		maps.Copy(m.FarNames, names)
+	}
+}
+
+// HearHandling notes who handles an incident at a site below, unless that site has told something later.
+func (b *Book) HearHandling(incident fusion.ID, h Handling, names map[string]string) {
+	m := b.openAbout(AboutIncident(incident))
+	if m == nil {
+		return
+	}
+	i := slices.IndexFunc(m.Below, func(old Handling) bool { return SiteOf(old.By) == SiteOf(h.By) })
+	if i < 0 && len(m.Below) < maxFarUsers {
+		m.Below = append(m.Below, h)
+	} else if i >= 0 && h.Stamp >= m.Below[i].Stamp {
+		m.Below[i] = h
+	}
+	m.noteNames(names)
 }
 
 // noteStamp reports whether a site's word is its latest. After a lost quorum the site tells each step again, and we skip
@@ -267,7 +295,8 @@ func (b *Book) settle(m *Matter) {
 	}
 	hadDanger := slices.ContainsFunc(m.Parts, Part.risksLife)
 	dangerIsOwed := slices.ContainsFunc(m.Parts, func(p Part) bool { return p.risksLife() && p.IsOwed() })
-	if hadDanger && !dangerIsOwed {
+	awaitsReader := hadDanger && m.awaitsReader()
+	if hadDanger && !dangerIsOwed && !awaitsReader {
 		b.splitOff(m)
 	} else if !hadDanger && slices.ContainsFunc(m.Parts, Part.IsOwed) { // such a matter keeps only what is still owed
 		for i := len(m.Parts) - 1; i >= 0; i-- {
@@ -277,8 +306,11 @@ func (b *Book) settle(m *Matter) {
 		}
 	}
 	m.Kind = cmp.Or(m.Lead().Kind, m.Kind)
+	if m.EndedBy = ""; m.Kind.RisksLife() && m.isSettled() && !slices.ContainsFunc(m.Parts, Part.Sounds) {
+		m.EndedBy = m.Results[len(m.Results)-1].By
+	}
 	switch {
-	case !slices.ContainsFunc(m.Parts, Part.IsOwed):
+	case !awaitsReader && !slices.ContainsFunc(m.Parts, Part.IsOwed):
 		m.State, m.Ended = Ended, b.now
 	case m.TakenBy == "" || slices.ContainsFunc(m.Parts, Part.Sounds):
 		m.State = Waiting
@@ -291,17 +323,17 @@ func (b *Book) settle(m *Matter) {
 func (b *Book) splitOff(m *Matter) {
 	if i := slices.IndexFunc(m.Parts, Part.IsOwed); i >= 0 {
 		rest := Matter{About: m.About, Unit: m.Unit, Incident: m.Incident, Exercise: m.Exercise, Opened: m.Parts[i].Since}
-		b.moveOwed(m, b.open(rest, m.Parts[i].ID))
+		b.move(m, b.open(rest, m.Parts[i].ID), Part.IsOwed)
 	}
 }
 
-// moveOwed moves the parts that are still owed into another matter, which it returns.
-func (b *Book) moveOwed(from, to *Matter) *Matter {
+// move moves some parts into another matter, which it returns.
+func (b *Book) move(from, to *Matter, goes func(Part) bool) *Matter {
 	for _, p := range from.Parts {
-		if p.IsOwed() {
+		if goes(p) {
 			b.add(to, p)
 		}
 	}
-	from.Parts = slices.DeleteFunc(from.Parts, Part.IsOwed)
+	from.Parts = slices.DeleteFunc(from.Parts, goes)
 	return to
 }

@@ -156,7 +156,8 @@ func (b *Book) join(x cause) {
 	m := b.openAbout(x.about)
 	fresh := Matter{About: x.about, Incident: x.incident, Exercise: x.exercise, Opened: x.Since}
 	if m != nil && x.risksLife() && !x.Carrier && m.isSettled() { // its result isn't that of a new call for help
-		m = b.moveOwed(m, b.open(fresh, x.ID))
+		m.Seen = true // the new call's row takes its place
+		m = b.move(m, b.open(fresh, x.ID), func(p Part) bool { return p.IsOwed() || p.Unread })
 	}
 	if m == nil || !b.makeRoom(m) {
 		m = b.open(fresh, x.ID)
@@ -165,7 +166,7 @@ func (b *Book) join(x cause) {
 		m.Unit = cmp.Or(m.Unit, x.Unit)
 	}
 	if x.risksLife() && !x.IsOwnCarrier() {
-		m.Safe = 0
+		m.Safe, m.Seen = 0, false
 	}
 	inDanger := slices.ContainsFunc(m.Parts, func(p Part) bool { return p.risksLife() && !p.Over })
 	// The matter waits anew, since its taker knows of no danger. A new alert makes it wait anyway, by sounding.
@@ -197,6 +198,9 @@ func (b *Book) update(m *Matter, i int, x cause) {
 		}
 	}
 	m.Parts[i] = p
+	if old.Unread && IsLocal(x.TakenBy) {
+		m.Seen = true
+	}
 	wasUntaken, hasJustEnded := old.TakenBy == "", x.result != nil && !old.Over
 	if wasUntaken || hasJustEnded {
 		b.noteOutcome(m, x, m.TakenBy == "" || old.Sounds())

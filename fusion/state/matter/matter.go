@@ -26,6 +26,12 @@ type Matter struct {
 	Safe     state.Millis  `json:"safe,omitempty"`     // when the caller said that they are safe
 	Ended    state.Millis  `json:"ended,omitempty"`    // when it ended
 	Results  []Result      `json:"results,omitempty"`  // what each of those who ended it has written
+	// EndedBy is set as soon as somebody has ended its danger. If the state isn't ended yet, it only waits to be read.
+	EndedBy string `json:"ended_by,omitempty"`
+	// Below says who handles its incident at each site that has sent a signed report. That doesn't take it here.
+	Below []Handling `json:"below,omitempty"`
+	// FarNames has the names of the other sites' users in it, as far as those sites have told them.
+	FarNames map[string]string `json:"far_names,omitempty"`
 	// News grows with what comes: parts, further presses and further texts. Give it when you take or end the matter, so
 	// that nothing is dealt with unseen.
 	News  int    `json:"news"`
@@ -33,6 +39,7 @@ type Matter struct {
 
 	About  fusion.ID `json:"-" cbor:"about"`            // stands for the person or incident: see AboutPerson
 	Passed bool      `json:"-" cbor:"passed,omitempty"` // TakenBy has it from another dispatcher, which no alert says
+	Seen   bool      `json:"-" cbor:"seen,omitempty"`   // somebody here has taken or read its latest call for help
 	// Stamps has the stamp of each other site's latest word about it.
 	Stamps map[fusion.Site]uint64 `json:"-" cbor:"stamps,omitempty"`
 }
@@ -52,6 +59,15 @@ type Result struct {
 	By   string       `json:"by"`             // the user, named as in Matter.TakenBy
 	At   state.Millis `json:"at"`             // when this site learned of it
 	Text string       `json:"text,omitempty"` // the outcome
+}
+
+// Handling is who sees to an incident at a site below.
+type Handling struct {
+	By     string `json:"by"`               // the user, named as in Matter.TakenBy
+	Ended  bool   `json:"ended,omitempty"`  // they have ended their site's matter
+	Result string `json:"result,omitempty"` // with this outcome
+
+	Stamp uint64 `json:"-" cbor:"stamp,omitempty"` // as in Told
 }
 
 // Part is one thing that has come in a matter.
@@ -95,6 +111,7 @@ func (p Part) Sounds() bool { return p.Object == AlertObject && !p.Over && p.Tak
 func (p Part) IsOwnCarrier() bool { return p.Carrier && !p.Far }
 
 func (p Part) risksLife() bool { return p.Kind.RisksLife() }
+func (p Part) isUnread() bool  { return p.Unread }
 
 // Repeats reports whether a part is a carrier of this site that adds nothing to the other parts. The carrier of an
 // emergency call does add something, since no other part says that a life is at risk.
@@ -111,18 +128,17 @@ func (m Matter) Shown() []Part {
 	return m.Parts
 }
 
-// Lead returns the part that gives the matter its kind: the gravest one that is owed, and of those the first.
+// Lead returns the part that gives the matter its kind: the gravest one that isn't over, and of those the first. If all
+// are over it is the gravest of all, so that a row keeps its name while it waits to be read.
 func (m Matter) Lead() Part {
 	owedRank := func(p Part) int {
 		switch {
 		case !p.Over:
 			return 0
-		case p.IsOwed() && (m.Incident.IsZero() || p.Object != MessageObject):
+		case m.Incident.IsZero() || p.Object != MessageObject:
 			return 1
-		case p.IsOwed(): // a text that only announces a report
-			return 2
 		}
-		return 3
+		return 2 // a text that only announces a report
 	}
 	if len(m.Parts) == 0 {
 		return Part{}
@@ -156,6 +172,22 @@ func (m Matter) IsMinor() bool { return (m.Kind == Text || m.Kind == MissedCall)
 func (m Matter) isSettled() bool {
 	isInDanger := func(p Part) bool { return p.risksLife() && !p.Over && !p.IsOwnCarrier() }
 	return len(m.Results) > 0 && !slices.ContainsFunc(m.Parts, isInDanger)
+}
+
+// awaitsReader reports whether a dispatcher elsewhere has ended the matter before anybody here saw all of it. A caller
+// can undo a press only while nobody has taken it, and that needs no reader.
+func (m Matter) awaitsReader() bool {
+	endedHere := slices.ContainsFunc(m.Results, func(r Result) bool { return IsLocal(r.By) })
+	endedElsewhere := m.isSettled() && m.TakenBy != "" && !endedHere
+	return endedElsewhere && m.Exercise == "" && (!m.Seen || slices.ContainsFunc(m.Parts, Part.isUnread))
+}
+
+// NameOf gives the name of a matter's user. Another site's has that site's name before it.
+func NameOf(v *state.View, farNames map[string]string, user string) string {
+	if name, isTold := farNames[user]; isTold {
+		return v.NameAtSite(name, SiteOf(user))
+	}
+	return v.NameOfUser(user)
 }
 
 func (m Matter) indexOf(part fusion.ID) int {
@@ -194,7 +226,7 @@ func (m Matter) Deed(news int) Deed { return Deed{Matter: m.ID, Part: m.Lead().I
 
 // CheckSeen refuses to end a matter for somebody who hasn't seen all that is unread in it.
 func (m Matter) CheckSeen(news int) error {
-	if m.State != Ended && m.News > news && slices.ContainsFunc(m.Parts, func(p Part) bool { return p.Unread }) {
+	if m.State != Ended && m.News > news && slices.ContainsFunc(m.Parts, Part.isUnread) {
 		return refuse.Conflict("matter_changed", "something new has come in this matter; read it first")
 	}
 	return nil

@@ -12,11 +12,14 @@ import (
 
 // A dispatcher acts on what the last comparison has read, either by the routes of matters or by those of release 0.4.
 
-// choosesOldRoutes decides for one deed. Only a matter's own route can read casualties whose alert is taken.
+// choosesOldRoutes decides for one deed. Only a matter's own route can read what another site has taken, and what a
+// caller has only said.
 func (n *night) choosesOldRoutes(s *subject, by *user) bool {
 	m := &s.matters[by.site]
-	needsMatter := by.site != s.home &&
-		m.has(func(p part) bool { return p.kind == casualties && p.unread && !p.sounds })
+	needsMatter := m.awaitsReader() || (m.has(part.isGrave) && !m.seen && !m.sounds()) ||
+		m.has(func(p part) bool {
+			return p.unread && (p.kind == said || (p.kind == casualties && !p.sounds && by.site != s.home))
+		})
 	return (n.rand.IntN(2) == 0 && !needsMatter) || !n.hasMatters
 }
 

@@ -43,6 +43,9 @@ type matter struct {
 	parts []part
 	taker string
 	safe  bool
+
+	seen           bool // somebody at this site has taken or read its latest call for help
+	endedElsewhere bool
 }
 
 func (m *matter) has(test func(part) bool) bool { return slices.ContainsFunc(m.parts, test) }
@@ -50,10 +53,15 @@ func (m *matter) isOpen() bool                  { return len(m.parts) > 0 }
 func (m *matter) isLive() bool                  { return m.has(func(p part) bool { return !p.over }) }
 func (m *matter) sounds() bool                  { return m.has(func(p part) bool { return p.sounds }) }
 
-// kind is that of the gravest part which isn't over, or else of the gravest which is unread.
+// awaitsReader reports whether the other site has ended the matter before anybody here saw all of it.
+func (m *matter) awaitsReader() bool {
+	return m.endedElsewhere && (!m.seen || m.has(func(p part) bool { return p.unread }))
+}
+
+// kind is that of the gravest part which isn't over, or else of the gravest of all.
 func (m *matter) kind() string {
 	isLive := m.isLive()
-	owed := slices.DeleteFunc(slices.Clone(m.parts), func(p part) bool { return !p.isOwed() || (isLive && p.over) })
+	owed := slices.DeleteFunc(slices.Clone(m.parts), func(p part) bool { return isLive && p.over })
 	return slices.MinFunc(owed, func(a, b part) int { return cmp.Compare(rank(a.kind), rank(b.kind)) }).kind
 }
 
@@ -66,6 +74,12 @@ func (m *matter) shownTaker() string {
 }
 
 func (m *matter) add(p part) {
+	if p.isGrave() {
+		if m.endedElsewhere { // the new call takes along only what is unread
+			*m = matter{parts: slices.DeleteFunc(m.parts, func(p part) bool { return !p.unread })}
+		}
+		m.seen = false
+	}
 	if p.kind != said || m.has(part.isGrave) {
 		m.parts, m.safe = append(m.parts, p), m.safe && !p.isGrave()
 	}
@@ -85,6 +99,7 @@ func (m *matter) read() {
 	for i := range m.parts {
 		m.parts[i].unread = false
 	}
+	m.seen = true
 	m.settle()
 }
 
@@ -97,7 +112,7 @@ func (m *matter) end() {
 
 // settle leaves only the unread texts when the danger is over and everybody has read of it.
 func (m *matter) settle() {
-	if !m.has(func(p part) bool { return p.isGrave() && p.isOwed() }) {
+	if !m.awaitsReader() && !m.has(func(p part) bool { return p.isGrave() && p.isOwed() }) {
 		*m = matter{parts: slices.DeleteFunc(m.parts, func(p part) bool { return !p.isOwed() })}
 	}
 }
@@ -182,6 +197,7 @@ func (m *model) pass(s *subject, to *user) {
 			x.taker = to.name
 		}
 	})
+	s.matters[to.site].seen = true
 }
 
 // ending is one dispatcher's end of a matter.
@@ -205,6 +221,7 @@ func (m *model) end(s *subject, endings ...ending) {
 	keep(at)
 	m.tell(func() {
 		if s.matters[1-at].isLive() {
+			s.matters[1-at].endedElsewhere = endings[len(endings)-1].by.site == at
 			keep(1 - at)
 		}
 	})

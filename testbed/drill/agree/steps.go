@@ -153,7 +153,8 @@ func (n *night) callSafe(ctx context.Context) error {
 
 func (n *night) takeOne(ctx context.Context) error {
 	s, at := n.choose(func(s *subject, at int) bool {
-		return s.matters[at].has(func(p part) bool { return p.sounds || (p.unread && p.kind != said) })
+		m := &s.matters[at]
+		return m.awaitsReader() || m.has(func(p part) bool { return p.sounds || (p.unread && p.kind != said) })
 	})
 	if s == nil {
 		return errNotNow

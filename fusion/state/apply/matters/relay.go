@@ -17,8 +17,8 @@ import (
 )
 
 // Each site has its own matter. An alert's op tells other sites who took the alert first, and that it has ended. A
-// toldOp tells the sites above and below the rest: who took or ended a plea, that a matter was passed on, its result,
-// and that the caller is safe.
+// toldOp tells the sites above and below the rest: the taker's name, who took or ended a plea, that a matter was passed
+// on, its result, and that the caller is safe.
 
 type toldOp struct {
 	Parts   []fusion.ID `cbor:"1,keyasint"` // the alerts and pleas that it is about
@@ -30,6 +30,22 @@ type toldOp struct {
 	Passed state.Millis `cbor:"6,keyasint,omitempty"` // as in matter.Told
 	Unread []fusion.ID  `cbor:"7,keyasint,omitempty"` // pleas that nobody has read; only Safe applies to them
 	Awaits []fusion.ID  `cbor:"8,keyasint,omitempty"` // alerts that this op may overtake, and must then wait for
+
+	TakerName string `cbor:"9,keyasint,omitempty"`
+	EnderName string `cbor:"10,keyasint,omitempty"`
+	// Report replaces Parts if the op says who handles the incident of a signed report: see handling.go.
+	Report *fusion.ID `cbor:"11,keyasint,omitempty"`
+}
+
+// names returns the users' names by the log-ins that they have at the receiving site.
+func (x toldOp) names(from fusion.Site) map[string]string {
+	names := map[string]string{}
+	for _, user := range [][2]string{{x.TakenBy, x.TakerName}, {x.EndedBy, x.EnderName}} {
+		if login, name := user[0], user[1]; login != "" && name != "" {
+			names[state.ForeignName(login, from)] = name
+		}
+	}
+	return names
 }
 
 // toldOf returns what this site has done about a matter, apart from ending it, or false if the alerts' ops say it all.
@@ -48,7 +64,7 @@ func toldOf(m matter.Matter) (x toldOp, isNews bool) {
 			x.Unread = append(x.Unread, p.ID)
 		}
 	}
-	return x, len(x.Parts) > 0 && (x.Safe || x.Passed != 0 || (hasReadPlea(m) && x.TakenBy != ""))
+	return x, len(x.Parts) > 0 && (x.Safe || x.TakenBy != "")
 }
 
 func isReadPlea(p matter.Part) bool {
@@ -67,7 +83,8 @@ func tellOtherSites(c *apply.Change, change matter.Change) {
 	// A result is told once the whole matter has ended. Each has its own op, so that none replaces another.
 	for i, r := range m.Results {
 		wasTold := change.Before.State == matter.Ended && slices.Contains(change.Before.Results, r)
-		addsToAlertOps := r.Text != "" || hasReadPlea(m)
+		addsName := m.TakenBy != "" && r.By != m.TakenBy
+		addsToAlertOps := r.Text != "" || hasReadPlea(m) || addsName
 		if m.State == matter.Ended && matter.IsLocal(r.By) && !wasTold && addsToAlertOps {
 			x.EndedBy, x.Result = r.By, r.Text
 			tell(c, m, fmt.Sprint("matter ", m.ID, " result ", i), x)
@@ -81,9 +98,20 @@ func tell(c *apply.Change, m matter.Matter, about string, x toldOp) {
 			a, _ := kv.Get[state.Alert](c, table.Alert.OfID(id))
 			return !a.CallsInvolve(to)
 		})
-		o := op.Op{ID: c.OwnOpID(about, to), Type: op.MatterTold, Precedence: uint8(fusion.Routine), Exercise: m.Exercise}
-		c.Send(ledger.Letter{Op: o, About: about, Fleeting: true}, x, []fusion.Site{to})
+		send(c, to, about, m.Exercise, x)
 	}
+}
+
+// send adds the users' names, since another site knows only their log-ins.
+func send(c *apply.Change, to fusion.Site, about, exercise string, x toldOp) {
+	nameOf := func(user string) string { return fusion.Label(c.View().NameOfUser(user), state.MaxName) }
+	x.TakerName, x.EnderName = nameOf(x.TakenBy), nameOf(x.EndedBy)
+	o := op.Op{ID: c.OwnOpID(about, to), Type: op.MatterTold, Precedence: uint8(fusion.Routine), Exercise: exercise}
+	c.Send(ledger.Letter{Op: o, About: about, Fleeting: true}, x, []fusion.Site{to})
+}
+
+func canBeTold(c *apply.Change, s fusion.Site) bool {
+	return c.PeerOf(s).Enrolled() && !apply.MayRun04(c, s)
 }
 
 // sitesConcerned lists the sites above and below that have one of some alerts and messages.
@@ -107,7 +135,7 @@ func sitesConcerned(c *apply.Change, parts []fusion.ID) (sites []fusion.Site) {
 	slices.Sort(sites)
 	return slices.DeleteFunc(slices.Compact(sites), func(s fusion.Site) bool {
 		aboveOrBelow := slices.Contains(above, s) || isBelow(c, s, self)
-		return s == self || !aboveOrBelow || !c.PeerOf(s).Enrolled() || apply.MayRun04(c, s)
+		return s == self || !aboveOrBelow || !canBeTold(c, s)
 	})
 }
 
@@ -115,7 +143,7 @@ func isBelow(r kv.Source, s, other fusion.Site) bool {
 	return slices.Contains(state.SitesAbove(r, s), other)
 }
 
-// fileNow files an alert or a plea that has come in this same command, whose events are followed only at its end.
+// fileNow files an alert, a plea or a report that has come in this same command, whose events are followed only at its end.
 func fileNow(c *apply.Change, b *matter.Book, id fusion.ID) {
 	if b.Matter(matter.Deed{Part: id}) != nil {
 		return
@@ -124,6 +152,8 @@ func fileNow(c *apply.Change, b *matter.Book, id fusion.ID) {
 		b.Follow(state.Event{Type: "alert", Data: a})
 	} else if m, there := kv.Get[state.Message](c, table.Message.OfID(id)); there {
 		b.Follow(state.Event{Type: "message", Data: m})
+	} else if r, there := kv.Get[state.Report](c, state.ReportKey(id)); there {
+		b.Follow(state.Event{Type: "report", Data: r})
 	}
 }
 
@@ -132,9 +162,13 @@ func takeTold(c *apply.Change, x toldOp, o *op.Op, _ uint64) error {
 	if !state.IsUpgraded(c) {
 		return state.ErrNeedsUpgrade
 	}
-	err := cmp.Or(state.CheckLabel("name", x.TakenBy), state.CheckLabel("name", x.EndedBy), state.CheckText(x.Result))
+	err := cmp.Or(state.CheckLabel("name", x.TakenBy), state.CheckLabel("name", x.EndedBy), state.CheckText(x.Result),
+		state.CheckLabel("name", x.TakerName), state.CheckLabel("name", x.EnderName))
 	if err != nil || len(x.Parts)+len(x.Unread) > matter.MaxParts {
 		return cmp.Or(err, refuse.Bad("bad_payload", "a matter has at most %d parts", matter.MaxParts))
+	}
+	if x.Report != nil {
+		return takeHandling(c, x, o)
 	}
 	for _, id := range x.Awaits {
 		if !kv.Has(c, table.Alert.OfID(id)) {
@@ -148,7 +182,7 @@ func takeTold(c *apply.Change, x toldOp, o *op.Op, _ uint64) error {
 		return state.ForeignName(user, o.Origin)
 	}
 	told := matter.Told{From: o.Origin, Stamp: o.HLC, TakenBy: foreign(x.TakenBy), Passed: x.Passed, Safe: x.Safe,
-		Result: matter.Result{By: foreign(x.EndedBy), At: c.At(), Text: x.Result}}
+		Result: matter.Result{By: foreign(x.EndedBy), At: c.At(), Text: x.Result}, Names: x.names(o.Origin)}
 	mayTell := func(p matter.Part) bool { return p.Unit.Site() == o.Origin || isBelow(c, p.Unit.Site(), o.Origin) }
 	b := bookOf(c)
 	for _, id := range slices.Concat(x.Parts, x.Unread) {

@@ -54,6 +54,7 @@ func closeBook(c *apply.Change, b *matter.Book) []matter.Change {
 		} else {
 			c.Emit("matter", x.After.ID.String(), x.After)
 			tellOtherSites(c, x)
+			tellNewHandler(c, x)
 		}
 	}
 	return changes
@@ -81,8 +82,11 @@ func followEvents(c *apply.Change, events []state.Event) {
 		takeCarriers(c, x)
 		sendWords(c, x.After)
 	}
-	// Passing an SOS to a site above doesn't change its matter, but the caller's messages must follow it there.
+	// Passing an SOS or a report to a site above changes no matter, but more must follow it there.
 	for _, e := range events {
+		if r, is := e.Data.(state.Report); is {
+			tellHandlerOfSigned(c, r)
+		}
 		if a, is := e.Data.(state.Alert); is && len(a.Calls) > 0 && a.State != state.AlertCleared {
 			m, _ := matter.Find(c.View(), a.ID)
 			sendWords(c, m)

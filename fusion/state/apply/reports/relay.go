@@ -65,7 +65,7 @@ func sendBrief(c *apply.Change, r state.Report) {
 }
 
 func sendReport(c *apply.Change, r state.Report) {
-	about := "report " + r.ID.String()
+	about := state.ReportRef(r.ID)
 	o := op.Op{ID: c.OpID(about), Type: op.ReportSent, Precedence: uint8(fusion.Immediate), Exercise: r.Exercise,
 		By: r.SignedBy}
 	if c.IsHandedIn() && !c.IsProvisional() { // it may follow a report that the other nodes have sent meanwhile

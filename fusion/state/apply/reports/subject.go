@@ -54,10 +54,13 @@ func Subject() apply.Subject {
 			"report_rules": apply.EventOf[state.ReportRules],
 		},
 		Ops: apply.Ops{
-			op.ReportBriefed: apply.OnOp[state.BriefOp]{Thin: op.Words, FromSite: takeBrief},
+			op.ReportBriefed: apply.OnOp[state.BriefOp]{
+				Thin: op.Words, FromSite: takeBrief, Brings: apply.RefByID(state.ReportRef),
+			},
 			op.ReportSent: apply.OnOp[state.ReportOp]{
 				Thin:     op.Words,
 				FromSite: takeReport,
+				Brings:   apply.RefBy(func(x state.ReportOp) string { return state.ReportRef(x.Report) }),
 				Files:    func(x state.ReportOp) []state.Attachment { return x.Form.Photos },
 			},
 			op.ReportAnswered: apply.OnOp[reportReceiptOp]{Claim: reportReceiptOp.claim, FromSite: takeReportReceipt},
