@@ -1,4 +1,5 @@
 import { defineStore } from 'pinia'
+import { computed } from 'vue'
 import { useAnswerMatters } from './answers/matters'
 import { useHeldRow } from './arrivals/held_row'
 import { useCallMatters } from './calls/call_matters'
@@ -15,7 +16,7 @@ import { usePartnerMatters } from './partners/matters'
 import { useEnrolmentMatters } from './phone/invite/matters'
 import { useStepRow, useTaskMatters } from './plans/matters'
 import { useRequestMatters } from './queue/matters'
-import { gather } from './queue/order'
+import { drawAll, gather } from './queue/order'
 import { useDeadlineRow, useUnarrivedRow } from './reports/report_rows'
 import { useSignoffRow } from './signoff/signoff_row'
 import { useStatusMatters } from './status/matters'
@@ -23,8 +24,8 @@ import { useNoticeRow } from './warnings/notice_row'
 import { useOwnNoticeMatters } from './warnings/own_matters'
 
 /** The rows of the queue, from all features. Sources and drawers are made once, in this store, and outlive a log-in. */
-export const useMatters = defineStore('matters', () => ({
-  rows: gather([
+export const useMatters = defineStore('matters', () => {
+  const sources = [
     // The server's matters. A call for help is among them even if the queue can't be read.
     useMatterRows(),
 
@@ -41,8 +42,10 @@ export const useMatters = defineStore('matters', () => ({
     usePartnerMatters(), useEnrolmentMatters(), useGroupEditMatters(),
 
     useNotifyMatters(),
-  ], [
+  ]
+  const drawers = [
     useOrderRow(), useNoticeRow(), useHeldRow(), useSignoffRow(), useStepRow(), useDeadlineRow(), useUnarrivedRow(),
     useDarkSiteRow(),
-  ]),
-}))
+  ]
+  return { rows: gather(sources, drawers), drawn: computed(() => drawAll(drawers)) }
+})

@@ -29,7 +29,7 @@ const deliveries = useStepDeliveries()
 const reviewing = ref(!!props.run.ended)
 const adding = ref<Step>()
 const steps = computed(() => store.stepsOf(props.run.id))
-const parts = computed(() => sections(props.run, steps.value, now.value, deliveries.of))
+const parts = computed(() => sections(props.run, steps.value, deliveries.of))
 const lastChange = computed(() => props.run.changes.at(-1)!)
 /** The plan's roles and groups, which the form suggests as recipients. */
 const ownNames = computed(() => [

@@ -53,7 +53,7 @@ const notice = computed(() => (kind.value === 'call' || kind.value === 'warning'
 const cameras = computed(() => (kind.value === 'cameras' && props.step.state === 'done' && !props.step.closed ? result.value.objects ?? [] : []))
 const stateSymbols = { waiting: '○', running: '◔', asked: '◑', done: '✔', failed: '✖', skipped: '–', cancelled: '–' }
 /** Whom the step has reached. `ended` says why its warning has ended, if it has. */
-const delivery = computed(() => deliveries.of(props.step))
+const delivery = computed(() => (props.step.state === 'failed' ? null : deliveries.of(props.step)))
 /** The step has run, but not every recipient has acknowledged it. */
 const awaitsRecipients = computed(() => props.step.state === 'done' && !deliveries.complete(props.step))
 const verdict = computed(() => {

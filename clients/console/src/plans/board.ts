@@ -9,6 +9,7 @@ const wasRepeated = (s: RunStep, all: RunStep[]): boolean => all.some((other) =>
 
 export const deadline = (s: RunStep): number | undefined => (s.step.within && s.began ? s.began + s.step.within * 1000 : undefined)
 export const overdue = (s: RunStep, now: number): boolean => s.state === 'asked' && now > (deadline(s) ?? Infinity)
+export const isUnfinished = (s: RunStep): boolean => ['waiting', 'running', 'asked'].includes(s.state)
 /** Whether a step belongs to a response level. Higher levels have lower numbers, and include the lower ones. */
 export const inForce = (s: Step, level: number): boolean => s.level !== END && s.level >= level
 
@@ -18,18 +19,8 @@ export function repeatable(s: RunStep, run: PlanRun, all: RunStep[]): boolean {
   return applies && s.state !== 'waiting' && s.state !== 'running' && !wasRepeated(s, all)
 }
 
-/** Tells whom a step has reached, if that is known. */
+/** Tells whom a step has reached, and whether it needs a dispatcher, as far as the server has said. */
 type Reach = (s: RunStep) => Summary | null | undefined
-
-/** Whether a dispatcher has to do something about a step: it has failed, can't reach somebody, or answers are overdue. */
-export function needsSomebody(s: RunStep, run: PlanRun, all: RunStep[], now: number, reach?: Reach): boolean {
-  const unreachable = (s.state === 'done' || s.state === 'asked') && reach?.(s)?.state === 'unreachable'
-  // A warning stays in force when the response is lowered.
-  const stillWarns = unreachable && s.step.kind === 'warning' && !run.ended && !wasRepeated(s, all)
-  if (reach?.(s)?.ended) return false // the step's warning has ended
-  if (stillWarns || overdue(s, now)) return true
-  return (s.state === 'failed' || unreachable) && repeatable(s, run, all)
-}
 
 /** Whether a finished step still needs watching: it missed somebody, or it started calls, a conference or cameras. */
 const stillRelevant = (s: RunStep, run: PlanRun, all: RunStep[]): boolean =>
@@ -43,14 +34,13 @@ function rank(s: RunStep): number {
 }
 
 /** Splits a run's steps into those that need somebody, those under way, and the rest. */
-export function sections(
-  run: PlanRun, all: RunStep[], now: number, reach?: Reach,
-): Record<'trouble' | 'open' | 'over', RunStep[]> {
-  const stillDelivering = (s: RunStep) => s.state === 'done' && repeatable(s, run, all) && reach?.(s)?.done === false
-  const open = (s: RunStep) => ['waiting', 'running', 'asked'].includes(s.state) || stillRelevant(s, run, all) || stillDelivering(s)
+export function sections(run: PlanRun, all: RunStep[], reach: Reach): Record<'trouble' | 'open' | 'over', RunStep[]> {
+  const stillDelivering = (s: RunStep) => s.state === 'done' && repeatable(s, run, all) && reach(s)?.done === false
+  const isUnjudged = (s: RunStep) => s.state === 'failed' && reach(s) === undefined
+  const open = (s: RunStep) => isUnfinished(s) || isUnjudged(s) || stillRelevant(s, run, all) || stillDelivering(s)
   const sectionOf = (s: RunStep) => {
-    if (needsSomebody(s, run, all, now, reach)) return 'trouble'
-    return open(s) && !reach?.(s)?.ended ? 'open' : 'over'
+    if (reach(s)?.trouble) return 'trouble'
+    return open(s) && !reach(s)?.ended ? 'open' : 'over'
   }
   const stepsIn = (name: string) => all.filter((s) => sectionOf(s) === name)
   return { trouble: stepsIn('trouble'), open: stepsIn('open').sort((a, b) => rank(a) - rank(b)), over: stepsIn('over') }

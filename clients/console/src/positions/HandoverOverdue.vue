@@ -16,6 +16,6 @@ watch([() => props.notice, () => props.count], async ([notice, count]) => {
 
 <template>
   <b class="bad" data-testid="handover-overdue">
-    · {{ $t('warnings.overdue', { n: count }) }}：{{ names.join('、') }}{{ names.length < count ? '…' : '' }}
+    · {{ $t('handover.missing', { names: names.join('、') }) }}{{ names.length < count ? '…' : '' }}
   </b>
 </template>

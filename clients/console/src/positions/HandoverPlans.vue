@@ -1,9 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import DeliveryMark from '../delivery/DeliveryMark.vue'
-import { overdue, sections } from '../plans/board'
-import { useStepDeliveries } from '../plans/deliveries'
+import { isUnfinished, overdue } from '../plans/board'
 import { usePlans } from '../plans/store'
 import { levelName } from '../plans/words'
 import { useRecord } from '../record/store'
@@ -14,18 +12,14 @@ import HandoverPart from './HandoverPart.vue'
 
 /** The hand-over's running plans with their unfinished steps, and the conferences that are being held. */
 const { t } = useI18n()
-const [plans, deliveries, record] = [usePlans(), useStepDeliveries(), useRecord()]
-const runs = computed(() => plans.running.map((run) => {
-  const { trouble, open } = sections(run, plans.stepsOf(run.id), now.value, deliveries.of)
-  return { ...run, unfinished: [...trouble, ...open] }
-}))
+const [plans, record] = [usePlans(), useRecord()]
+const runs = computed(() => plans.running.map((run) => ({ ...run, unfinished: plans.stepsOf(run.id).filter(isUnfinished) })))
 const conferences = computed(() => [...record.conferences.values()].filter((c) => !c.end))
 
 function progress(s: RunStep): string {
   if (s.state === 'waiting') return t('handover.step_due', { at: stamp(s.due) })
   const owing = s.state === 'asked' ? (s.result.asked ?? []).filter((a) => !a.answered) : []
-  const stateName = s.state === 'done' ? '' : t(`plans.state.${s.state}`)
-  const state = overdue(s, now.value) ? t('plans.overdue') : stateName
+  const state = t(overdue(s, now.value) ? 'plans.overdue' : `plans.state.${s.state}`)
   return [state, owing.map((a) => nameWithSite(a.number, a.name)).join('、')].filter(Boolean).join(' · ')
 }
 </script>
@@ -37,9 +31,8 @@ function progress(s: RunStep): string {
   >
     {{ run.name }} · {{ $t('plans.response', { level: levelName(run.level) }) }} · {{ stamp(run.started) }}
     <ul>
-      <li v-for="s in run.unfinished" :key="s.n" :class="{ bad: overdue(s, now) || s.state === 'failed' }">
-        {{ s.step.title }} <template v-if="progress(s)">· {{ progress(s) }}</template>
-        <DeliveryMark v-if="deliveries.of(s)?.state === 'unreachable'" state="unreachable" />
+      <li v-for="s in run.unfinished" :key="s.n" :class="{ bad: overdue(s, now) }">
+        {{ s.step.title }} · {{ progress(s) }}
       </li>
     </ul>
   </HandoverPart>

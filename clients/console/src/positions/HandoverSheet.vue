@@ -4,20 +4,15 @@ import Icon from '../ui/Icon.vue'
 import { computed, onMounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useCalls } from '../calls/store'
-import LaterOrders from '../groups/LaterOrders.vue'
-import LiveDelivery from '../delivery/LiveDelivery.vue'
-import { useDeliveries } from '../delivery/store'
-import { missing, standingOrders, totalsOf } from '../groups/orders'
 import { usePartners } from '../partners/store'
 import { useQueue } from '../queue/store'
 import { useRecord } from '../record/store'
-import { nameWithSite } from '../sites/person'
 import { useSession } from '../session/store'
 import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 import { toast } from '../ui/toast'
 import { now, span, stamp, day } from '../ui/time'
-import type { Handover, List, Me, Message, Position, RollCall } from '../wire/types'
+import type { Handover, List, Me, Message, Position } from '../wire/types'
 import { get, post } from '../wire/http'
 import { useDuty } from '../duty/store'
 import { textOf } from '../messages/text'
@@ -25,6 +20,7 @@ import HandoverNotices from './HandoverNotices.vue'
 import HandoverPart from './HandoverPart.vue'
 import HandoverPartners from './HandoverPartners.vue'
 import HandoverPlans from './HandoverPlans.vue'
+import HandoverQueue from './HandoverQueue.vue'
 import HandoverReports from './HandoverReports.vue'
 import { awaitedNames, failures, loadSigning, notes, toSign, unopened, unsignedOf, type Unopened } from './open'
 import OpenMatters from './OpenMatters.vue'
@@ -44,8 +40,6 @@ const [note, draft] = useDraft(`hand-over ${props.position.number}`, () => '')
 const title = computed(() => (props.doing === 'note' ? t('duty.leave_note') : t(`handover.${props.doing}`, { name: props.position.name })))
 const acknowledged = ref(false)
 const checking = ref(true)
-/** The orders that stand, and whose whole list this user may see. */
-const orders = computed(() => standingOrders(record.watched, now.value))
 const patches = computed(() => [...record.patches.values()])
 /** The messages that need signatures, and the position's own urgent ones. */
 const messagesToCheck = ref<Message[]>([])
@@ -62,12 +56,6 @@ const previousNotes = ref<Handover[]>([])
 const queue = useQueue()
 const unconfirmedText = (m: Message) =>
   t('duty.unconfirmed', { n: awaitedNames(m).length, names: awaitedNames(m).join('、') })
-function orderProgressText(r: RollCall): string {
-  const { meant, confirmed } = totalsOf(r, useDeliveries().summaries.get(r.id))
-  if (meant === confirmed) return t('order.confirmed', { n: confirmed }) // other sites may still lack it
-  const names = missing(r).map((e) => nameWithSite(e.unit, e.name)).join('、')
-  return t('log.unconfirmed', { n: meant - confirmed, names })
-}
 // Ask the server for open items: the page's copy of the record lacks older messages.
 onMounted(async () => {
   await attempt(async () => {
@@ -119,7 +107,8 @@ async function confirm() {
         {{ x.title }} {{ x.place }} · {{ $t(`duty.level_${x.level ?? 0}`) }} · {{ span(now - x.began) }}
       </HandoverPart>
       <OpenMatters />
-      <HandoverNotices :listed="unreadThreads.map((x) => x.from)" />
+      <HandoverQueue />
+      <HandoverNotices />
       <HandoverPart
         v-if="unreadThreads.length" v-slot="{ row }" icon="pen" level="warn" :rows="unreadThreads" none=""
         :title="$t('handover.unopened', { n: unreadThreads.length })" data-testid="handover-unopened"
@@ -129,14 +118,6 @@ async function confirm() {
       <HandoverPlans />
       <HandoverReports />
       <HandoverPartners />
-      <HandoverPart
-        v-slot="{ row: r }" icon="siren" level="bad" :title="$t('handover.orders', { n: orders.length })" :rows="orders" :none="$t('handover.no_orders')"
-        data-testid="handover-orders"
-      >
-        {{ r.order }} · {{ record.personOf(r.by) }} {{ stamp(r.start) }} · {{ orderProgressText(r) }}
-        <LaterOrders :order="r.id" />
-        <LiveDelivery :id="r.id" />
-      </HandoverPart>
       <HandoverPart
         v-slot="{ row: p }" icon="patch" :title="$t('handover.patches', { n: patches.length })" :rows="patches" :none="$t('handover.no_patches')"
       >

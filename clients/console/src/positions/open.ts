@@ -56,7 +56,7 @@ function awaitedFrom(m: Message): Num[] {
 }
 
 /** Whether the sheet has a message already, in its matter or as an order. */
-export const isListed = (m: Message): boolean =>
+const isListed = (m: Message): boolean =>
   !!useQueue().itemOf(m.id) || [...useRecord().rollcalls.values()].some((r) => r.message === m.id && !r.end)
 
 /** Messages that the position or its occupant still has to sign for. */

@@ -61,9 +61,12 @@ const review: Review = {
   })),
 }
 
+const failedStep = { id: run.id, step: 9, state: 'unreachable', unreached: [], trouble: 'failed' }
+
 /** Answers what the plan page reads, or undefined for other paths. No run and no exercise is listed: they come as events. */
 export function read(kind: string, key?: string, verb?: string): unknown {
   if (verb === 'review') return review
+  if (kind === 'plan-runs' && verb === 'deliveries') return { items: [failedStep] }
   if (kind === 'plans') return { items: verb === 'versions' ? [{ ...plan, name: plan.content.name, steps: steps.length }] : [plan] }
   if (kind === 'plan-runs') return key ? { run, steps: runSteps } : { items: [] }
   if (kind === 'exercises') return { items: key === 'gateways' ? ['pdt', '北斗', 'pstn'].map((name) => ({ name })) : verb === 'injects' ? injects : [] }

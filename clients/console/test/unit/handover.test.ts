@@ -1,6 +1,5 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { expect, it, vi } from 'vitest'
-import { nextTick } from 'vue'
 import { usePlans } from '../../src/plans/store'
 import HandoverSheet from '../../src/positions/HandoverSheet.vue'
 import { useRecord } from '../../src/record/store'
@@ -12,7 +11,11 @@ import { at, show } from './page'
 
 it('shows the running evacuation and the missing people at a hand-over', async () => {
   setActivePinia(createPinia())
-  vi.stubGlobal('fetch', () => Promise.resolve(new Response('{"items":[]}')))
+  const items = [
+    { kind: 'order', object: 'order', key: 'a', count: 1, total: 2 },
+    { kind: 'standing', object: 'order', key: 'c', count: 3, total: 5 },
+  ].map((lead) => ({ id: lead.key, lead, counts: { all: 1 }, parts: [lead] }))
+  vi.stubGlobal('fetch', (url: string) => Promise.resolve(Response.json({ items: url.includes('/queue') ? items : [] })))
   useSession().me = { user: { name: 'li' }, unit: { number: 10101 }, rights: ['talk_anywhere'] } as unknown as Me
   const order = {
     group: 10001, lines: 1, by: 'wang', node: 'a', start: 1, order: '撤离', until_called_off: true,
@@ -20,14 +23,11 @@ it('shows the running evacuation and the missing people at a hand-over', async (
   }
   useRecord().rollcalls.set('a', { ...order, id: 'a' } as RollCall)
   useRecord().rollcalls.set('b', { ...order, id: 'b', order: '旧令', end: 2, called_off: 3 } as RollCall)
-  const totals = { meant: 5, confirmed: 2 }
-  useRecord().rollcalls.set('c', { ...order, id: 'c', order: '不再催促', end: 2, cause: 'stopped', totals } as RollCall)
+  useRecord().rollcalls.set('c', { ...order, id: 'c', order: '不再催促', end: 2, cause: 'stopped' } as RollCall)
   const hide = show(HandoverSheet, { position: { number: 10901, name: '值班席' }, doing: 'take' })
-  await nextTick()
-  expect(at('handover-orders').textContent).toContain('1 人未确认：10102')
+  await vi.waitFor(() => expect(at('handover').textContent).not.toContain('正在核对'))
+  expect(at('handover-orders').textContent).toMatch(/2 人中 1 人未确认.*未确认：10102.*5 人中 3 人未确认.*不再催促/s)
   expect(at('handover-orders').textContent).not.toContain('旧令')
-  expect(at('handover-orders').textContent).toMatch(/不再催促.*3 人未确认/s)
-  await vi.waitFor(() => expect(document.querySelector('.warn')?.textContent ?? '').not.toContain('正在核对')) // everything is loaded
   hide()
   vi.unstubAllGlobals()
 })
@@ -37,8 +37,14 @@ it.each(['take', 'note'])('lists open warnings, call lists and unread texts from
   const outside = { kind: 'plea', object: 'message', since: 1, words: '救命 车被冲走', outside: true }
   const text = { kind: 'text', object: 'message', since: 2, who: '10102', words: '有人被困' }
   const call = { kind: 'missed_call', object: 'call', since: 3, who: '13900000001' }
+  const notices = [
+    { kind: 'unconfirmed', object: 'notice', key: 'w', words: '暴雨红色预警', unreachable: 9 },
+    { kind: 'unconfirmed', object: 'notice', key: 'l', words: '解除大风预警', to_call: 4, count: 9, total: 9 },
+    { kind: 'held_warning', object: 'arrival', key: 'h', words: '山洪预警' },
+  ].map((lead) => ({ id: lead.key, lead, counts: { all: 1 }, parts: [lead] }))
   const answers: Record<string, object[]> = {
     '/api/v1/queue': [
+      ...notices,
       { id: 'a', lead: outside, state: 'waiting', counts: { plea: 1 }, parts: [outside] },
       { id: 'b', lead: call, counts: { text: 1, missed_call: 1 }, parts: [call] },
     ],
@@ -54,19 +60,16 @@ it.each(['take', 'note'])('lists open warnings, call lists and unread texts from
   take({ id: 'd', kind: 'cancel', title: '解除雷电预警', tally: { listed: 1, sent: 1, delivered: 1, confirmed: 0 } })
   take({ id: 'x', kind: 'alert', title: '旧预警', cause: 'cancelled' })
   take({ id: 'c', kind: 'call_list', title: '水库泄洪' })
-  const typed = { id: 'p', at: 2, from: 10102, to: [10101], text: '已到村口', precedence: 'routine' }
-  useRecord().messages.set('p', typed as unknown as Message)
   const hide = show(HandoverSheet, { position: { number: 10901, name: '值班席' }, doing })
   await vi.waitFor(() => expect(at('handover').textContent).not.toContain('正在核对'))
-  expect(at('handover-warnings').textContent).toMatch(/暴雨红色预警 · 古市镇.*无法送达 9/s)
-  expect(at('handover-liftings').textContent).toContain('解除大风预警')
+  expect(at('handover-warnings').textContent).toMatch(/暴雨红色预警 · 古市镇/)
+  expect(at('handover-others').textContent).toMatch(/暴雨红色预警 · 9 人无法送达.*解除大风预警 · 4 人待叫应.*山洪预警/s)
   expect(at('handover').textContent).not.toContain('解除雷电预警')
   expect(at('handover-warnings').children.length).toBe(1)
-  expect(at('handover-call_lists').textContent).toMatch(/水库泄洪.*待叫应 4/s)
+  expect(at('handover-call_lists').textContent).toContain('水库泄洪')
   expect(at('handover-matters').textContent).toMatch(/陌生号码.*无人接手 · 救命 车被冲走/s)
   expect(at('handover-outside').textContent).toContain('10102：有人被困')
   expect(at('handover-missed').textContent).toContain('13900000001')
-  expect(at('handover-threads').textContent).toContain('10102：1 条未读')
   hide()
   vi.unstubAllGlobals()
 })
@@ -75,8 +78,8 @@ it('lists reports that wait, and marks what belongs to an exercise', async () =>
   setActivePinia(createPinia())
   const items = [
     { kind: 'report', object: 'report', words: '滑坡' }, { kind: 'support', object: 'unit', who: '吴网格' },
-    { kind: 'deadline', object: 'incident', incident: 'b' },
-  ].map((lead) => ({ lead, counts: { all: 1 }, parts: [lead] }))
+    { kind: 'deadline', object: 'incident', key: 'b', incident: 'b', words: '地震', exercise: '防台' },
+  ].map((lead) => ({ id: lead.kind, lead, counts: { all: 1 }, parts: [lead] }))
   vi.stubGlobal('fetch', (url: string) => Promise.resolve(Response.json({ items: url.includes('/queue') ? items : [] })))
   useSession().site = { exercise: '防台' } as SiteInfo
   useSession().me = { user: { name: 'li' }, unit: { number: 10101 }, rights: ['talk_anywhere'] } as unknown as Me
@@ -86,8 +89,8 @@ it('lists reports that wait, and marks what belongs to an exercise', async () =>
   chains.set('c', { incident: 'c', title: '火灾', began: 3, sent: 1, waiting: 0 })
   const hide = show(HandoverSheet, { position: { number: 10901, name: '值班席' }, doing: 'take' })
   await vi.waitFor(() => expect(at('handover').textContent).not.toContain('正在核对'))
-  const rows = [...at('handover-reports').children].map((row) => row.textContent.replace(/\s/g, ''))
-  expect(rows).toEqual(['【演练】地震'])
+  const rows = [...at('handover-others').children].map((row) => row.textContent.replace(/\s/g, ''))
+  expect(rows).toEqual([expect.stringMatching(/^【演练】.*地震/)])
   expect(at('handover-matters').textContent).toMatch(/报告 · 滑坡.*需要支援 · 吴网格/s)
   expect(at('handover-exercise').textContent).toContain('演练“防台”尚未结束')
   hide()
@@ -114,7 +117,7 @@ it('lists running plans with their overdue tasks and coming steps, and conferenc
   useRecord().conferences.set('c', { id: 'c', name: '防汛会商', by: 'wang', start: 1 } as Conference)
   const hide = show(HandoverSheet, { position: { number: 10901, name: '值班席' }, doing: 'take' })
   await vi.waitFor(() => expect(at('handover').textContent).not.toContain('正在核对'))
-  expect(at('handover-plans').textContent).toMatch(/台风夜 · Ⅳ级响应.*巡堤 · 已超时 · .*吴网格.*泄洪通知 · .* 执行/s)
+  expect(at('handover-plans').textContent).toMatch(/台风夜 · Ⅳ级响应.*泄洪通知 · .* 执行.*巡堤 · 已超时 · .*吴网格/s)
   expect(at('handover-plans').textContent).not.toMatch(/建组|周一|去年/)
   expect(at('handover-conferences').textContent).toContain('防汛会商')
   hide()
@@ -164,7 +167,7 @@ it('shows the next shift what nobody has read of the messages to the last one', 
   const answerTo = (url: string) => ({ items: url.endsWith('/unopened-threads') ? [thread] : [] })
   vi.stubGlobal('fetch', (url: string) => Promise.resolve(new Response(JSON.stringify(answerTo(url)))))
   useSession().me = { user: { name: 'li' }, unit: { number: 10101 }, rights: ['talk_anywhere'] } as unknown as Me
-  useRecord().messages.set('m', { id: 'm', seq: 7, from: 10102, to: [10100], text: '要送药上来' } as Message)
+  useRecord().messages.set('m', { id: 'm', seq: 7, from: 10102, to: [10100], text: '要送药上来', precedence: 'routine' } as Message)
   const hide = show(HandoverSheet, { position: { number: 10901, name: '值班席' }, doing: 'take' })
   await vi.waitFor(() => expect(at('handover').textContent).not.toContain('正在核对'))
   expect(at('handover-unopened').textContent).toContain('10102 → 10100（2）：要送药上来')
