@@ -32,7 +32,7 @@ function withEvents(x: QueueItem): OpenMatter[] {
   const sounds = alerts.at(0)?.state === 'raised'
   const taken = alerts.find((a) => a.state === 'acknowledged')
   const taker = sounds ? undefined : x.lead.taken_by ?? taken?.acked_by
-  const settled = !!x.results?.length && !alerts.length && x.parts.every((p) => p.over || !p.matter)
+  const settled = !!x.ended_by && !alerts.length
   const isTakenSince = (p: QueuePart) => !p.taken_by && alerts.some((a) => a.id === p.key && a.state !== 'raised')
   return [{
     ...x, alerts, taker, settled, waits: sounds || !(taker || taken || settled),

@@ -8,7 +8,7 @@ import { textOf } from '../messages/text'
 import { dotted, kindName, some } from '../queue/matter'
 import { useRecord } from '../record/store'
 import { figuresOf } from '../reports/figures'
-import type { Alert, MatterResult, QueuePart } from '../wire/types'
+import type { Alert, MatterHandling, MatterResult, QueuePart } from '../wire/types'
 import { messageOf } from './deeds'
 import type { OpenMatter } from './open'
 
@@ -66,10 +66,15 @@ export function gistOf(x: OpenMatter): string {
   return dotted(...new Set([...said, causeOf(x)]))
 }
 
-export const resultWords = ({ by, text }: MatterResult): string =>
+export const resultWords = ({ by, text }: Omit<MatterResult, 'at'>): string =>
   some(t('matter.ended_by', { by: useRecord().personOf(by) }), text).join('：')
 
-/** Who answers for it, or what has come of it. */
+const belowWords = ({ by, ended, result }: MatterHandling): string => (ended
+  ? resultWords({ by, text: result })
+  : t('queue.handled_below', { by: useRecord().personOf(by) }))
+
+/** Who answers for it, or what has come of it, here and at the sites that have reported it. */
 export function handlingOf(x: OpenMatter): string {
-  return x.settled ? dotted(...x.results!.map(resultWords)) : x.taker ? takenWords(x.taker) : ''
+  const own = x.settled ? x.results!.map(resultWords) : [x.taker && takenWords(x.taker)]
+  return dotted(...own, ...(x.below ?? []).map(belowWords))
 }

@@ -10,9 +10,14 @@ import { useFeed } from './feed'
 const RETRY_MS = 2000
 const RISKS_LIFE: QueueKind[] = ['sos', 'plea', 'casualties', 'zone', 'support']
 
+/** A matter is over for its caller as soon as somebody ends it, even if their own duty room has yet to read that. */
+const forCaller = <M extends StoredMatter>(m: M): M =>
+  (m.ended_by ? { ...m, state: 'ended', ended: m.results?.at(-1)?.at } : m)
+
 /** What the phone shows of a matter. Each word of the caller changes the rest, which isn't worth a request. */
 const shownOf = (m?: StoredMatter): string =>
-  JSON.stringify(m && [m.state, m.taken_by, m.safe, m.results, m.parts.filter((p) => RISKS_LIFE.includes(p.kind))])
+  JSON.stringify(m && [forCaller(m).state, m.taken_by, m.safe, m.results, m.far_names,
+    m.parts.filter((p) => RISKS_LIFE.includes(p.kind))])
 
 /** The name of the dispatcher who answers for a matter now. The site's own alarm about unread words doesn't change it. */
 export function takerOf(m?: NamedMatter): string | undefined {
@@ -28,7 +33,7 @@ const unlessMissing = <T>(request: Promise<T>): Promise<T | undefined> => reques
 })
 
 /**
- * The matters about this user's calls for help. An event only makes the phone read them again: it has no names, and
+ * The matters about this user's calls for help. An event only makes the phone read them again: it lacks the names, and
  * until an upgrade is confirmed only alerts and statuses have events.
  */
 export const useMatters = defineStore('own-matters', () => {
@@ -54,7 +59,7 @@ export const useMatters = defineStore('own-matters', () => {
     }
     if (unit !== account.unit) return // the phone was revoked or enrolled anew meanwhile
     for (const id of wereOpen) if (!found.some((m) => m.id === id)) feed.matters.delete(id)
-    for (const m of found) feed.matters.set(m.id, m)
+    for (const m of found) feed.matters.set(m.id, forCaller(m))
     feed.saveSoon()
   }
   /** One reading at a time, so that an older answer never replaces a newer one. */

@@ -22,7 +22,7 @@ const calls = computed(() => gathered.value.filter((p) => p.object === 'call'))
     :none="queue.failed ? '…' : $t('matter.none')" data-testid="handover-matters"
   >
     <b>{{ titleOf(x) }}</b> ·
-    {{ dotted(stamp(x.lead.since), x.waits ? $t('matter.untaken') : handlingOf(x), !!x.safe && $t('matter.safe_mark'), gistOf(x)) }}
+    {{ dotted(stamp(x.lead.since), x.waits && $t('matter.untaken'), handlingOf(x), !!x.safe && $t('matter.safe_mark'), gistOf(x)) }}
     <SupportLine v-if="alertOf(x)" :alert="alertOf(x)!" plain />
   </HandoverPart>
   <HandoverPart

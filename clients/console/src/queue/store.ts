@@ -67,6 +67,7 @@ export const useQueue = defineStore('queue', () => {
       .then((list) => Promise.all(list.map(withAllParts))).catch(() => undefined)
     if (user !== session.name) return
     failed.value = !got
+    got?.forEach(record.learnNames)
     if (got) answer.value = { items: got, known }
   }
   /** Reads the whole queue. Readings take turns, so that a slow link still finishes each of them. */

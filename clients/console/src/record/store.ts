@@ -4,7 +4,7 @@ import { all, get, query } from '../wire/http'
 import type {
   Alert, Attendee, Burst, CallRecord, Carriage, Conference, Content, Edits, FormerName, Event, Extension, Fix, Group, GroupRequest,
   Handover, ID, Layer, List, Lost, Member, Message, Minute, Num, Overlay, Patch, Person, Position, Receipt, RollCall,
-  PersonStatus, Site, SiteState, Unit, User,
+  PersonStatus, Site, SiteState, StoredMatter, Unit, User,
 } from '../wire/types'
 import { i18n } from '../i18n'
 import { useSession } from '../session/store'
@@ -67,6 +67,11 @@ export const useRecord = defineStore('record', () => {
   const carriages = shallowReactive(new Map<string, Carriage[]>())
   /** The unit of each user. Actions are recorded by user and shown with the person's name. */
   const people = shallowReactive(new Map<string, Num>())
+  /** The names of other sites' users, as in "wang@3". They come with the matters that those users have dealt with. */
+  const farNames = shallowReactive(new Map<string, string>())
+  function learnNames({ far_names: names = {} }: Pick<StoredMatter, 'far_names'>): void {
+    for (const [user, name] of Object.entries(names)) farNames.set(user, name)
+  }
   const loaded = ref(false)
   const failed = ref<unknown>()
   /** Puts events in order by their sequence numbers, and finds gaps. */
@@ -97,6 +102,7 @@ export const useRecord = defineStore('record', () => {
       if (ev.gone) table.delete(key)
       else if (ev.data) table.set(key, ev.data)
     }
+    if (ev.type === 'matter' && ev.data) learnNames(ev.data)
     if (ev.type === 'receipt' && ev.data) storeReceipt(ev.data)
     if (ev.type === 'roll_call' && ev.data) markText(ev.data)
     if (ev.type === 'carriage' && ev.data) storeCarriage(ev.data)
@@ -212,6 +218,7 @@ export const useRecord = defineStore('record', () => {
       loadList<User>('/users', (v) => users.set(v.name, v)), loadList<Extension>('/extensions', (v) => extensions.set(v.unit, v)),
     ] : []
     optional.push(loadList<PersonStatus>('/person-statuses', (v) => statuses.set(v.unit, v)))
+    if (session.has('talk_anywhere')) optional.push(loadList('/matters?limit=100', learnNames, 100)) // for the duty log
     if (session.has('see_status')) optional.push(loadEdits(), loadList<SiteState>('/sites', (s) => { if (s.lost) lost.set(s.site, s.lost) }))
     const [failedJobs] = await Promise.all([jobsRunning, Promise.allSettled([loadPeople(), ...optional])])
     if (thisLoad !== loadGeneration) return
@@ -316,7 +323,7 @@ export const useRecord = defineStore('record', () => {
   const watch = (f: (ev: Event) => void) => { watchers.push(f) }
 
   function clear(): void {
-    for (const t of [...Object.values(tables), people, receipts, carriages, shared, groupsWithMembers]) t.clear()
+    for (const t of [...Object.values(tables), people, farNames, receipts, carriages, shared, groupsWithMembers]) t.clear()
     directory.clear()
     loaded.value = false
     loadGeneration++
@@ -351,10 +358,10 @@ export const useRecord = defineStore('record', () => {
     const [g, u, p] = [groups, units, positions].map((kind) => (kind.size, toRaw(kind) as Map<Num, { name: string }>))
     return (n) => g.get(n)?.name ?? labelOf(u.get(n)) ?? p.get(n)?.name ?? String(n)
   }
-  /** Names another site's user. Only a phone's log-in, such as phone.305, tells whose it is. */
+  /** Names another site's user. Without a told name, only a phone's log-in, such as phone.305, tells whose it is. */
   function userAt(site: number, user: string): string {
     const local = /^phone\.(\d+)$/.exec(user)?.[1]
-    return (local && units.get(fullNumber(local, site) ?? 0)?.name) || user
+    return farNames.get(`${user}@${site}`) ?? ((local && units.get(fullNumber(local, site) ?? 0)?.name) || user)
   }
   function farPersonOf(user: string, site: number): string {
     const own = useSession().site
@@ -382,7 +389,7 @@ export const useRecord = defineStore('record', () => {
     groups, units, users, extensions, positions, members, patches, alerts, messages, receipts, bursts, calls, rollcalls, conferences, attendees, minutes,
     contents, carriages, overlays, requests, shared, loaded, failed, behind, groupList, watched, currentNumber, isGone,
     everybody, unitList, positionList, connect, after, watch, clear, load, personOf, people, fixes, layers, lost, loadBursts,
-    loadMembers, needMembers, needNames, unnamed, userAt,
+    loadMembers, needMembers, needNames, unnamed, userAt, learnNames,
     loadMessages, loadOwnMessages, loadReceipts, nameOf, naming, patchOf,
   }
 })

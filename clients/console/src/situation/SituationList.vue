@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import type { Part } from './board'
-import { fit } from './room'
+import { FIRST_AND_COUNT, fit } from './room'
 import type { Line } from './words'
 
 /** A list beside the queue. */
@@ -10,7 +10,10 @@ const list = computed(() => fit(part, room))
 </script>
 
 <template>
-  <section v-if="part.total || none" :data-testid="name" :data-part="name">
+  <section
+    v-if="part.total || none" :data-testid="name" :data-part="name"
+    :style="room <= FIRST_AND_COUNT ? { maxHeight: 'none' } : undefined"
+  >
     <h2>{{ heading }}</h2>
     <ul>
       <li v-for="x in list.shown" :key="x.id" :class="{ warn: x.warns }">

@@ -30,11 +30,18 @@ const isAbout = (x: SituationItem, { lead }: SituationMatter): boolean => (x.kin
   ? x.id === lead.incident
   : x.id === lead.key && x.kind !== 'step' && x.kind === (lead.object === 'notice' ? 'warning' : lead.object))
 
+/** The server has put names in place of log-ins, and left the results out. */
+function handlingOf({ lead, ended_by: ender, below = [] }: SituationMatter): string {
+  const own = ender ? t('matter.ended_by', { by: ender }) : lead.taken_by && t('queue.taken', { by: lead.taken_by })
+  return dotted(own, ...below.map(({ by, ended }) => t(ended ? 'matter.ended_by' : 'queue.handled_below', { by })))
+}
+
 function matterRow(s: Situation, matter: SituationMatter, names: number): Matter {
   const [{ lead }, row] = [matter, { ...rowOf(matter), colour: matter.lead.colour }]
   const item = s.items.find((x) => isAbout(x, matter))
   const facts = item && detail({ ...item, names: item.names?.slice(0, names) })
-  const taker = lead.taken_by && t('queue.taken', { by: lead.taken_by })
+  const taker = handlingOf(matter)
+  if (matter.ended_by) row.tone = 'waiting'
   if (s.exercise && !lead.exercise && lead.object !== 'site') row.marks = [{ text: t('exercise.real'), testid: 'real' }]
   switch (lead.object) {
     case 'site': return item ? { ...row, title: title(item) } : row

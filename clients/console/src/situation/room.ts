@@ -4,7 +4,8 @@ import type { Part } from './board'
 
 /** The most rows in each part. Long texts leave room for fewer. */
 const ROWS = { table: 22, urgent: 8, incidents: 3, away: 8, talking: 2 }
-const FIRST_AND_COUNT = 2
+/** The least room of a part. A list with that little grows as high as its text. */
+export const FIRST_AND_COUNT = 2
 const FEW_NAMES = 3
 
 /** If a part doesn't fit, its last row gives the number of the others. */

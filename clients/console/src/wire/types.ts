@@ -2076,6 +2076,13 @@ export interface MatterEnding {
   result?: string
 }
 
+/** matter.Handling */
+export interface MatterHandling {
+  by: string
+  ended?: boolean
+  result?: string
+}
+
 /** matter.Object */
 export type MatterObject = 'alert' | 'message' | 'report' | 'call' | 'unit' | 'burst'
 
@@ -2286,6 +2293,9 @@ export interface NamedMatter {
   safe?: number
   ended?: number
   results?: MatterResult[]
+  ended_by?: string
+  below?: MatterHandling[]
+  far_names?: Record<string, string>
   news: number
   parts: MatterPart[]
   names: Record<string, string>
@@ -3259,6 +3269,9 @@ export interface QueueItem {
   taken_at?: number
   safe?: number
   results?: MatterResult[]
+  ended_by?: string
+  below?: MatterHandling[]
+  far_names?: Record<string, string>
   figures?: Record<string, number>
 }
 
@@ -4242,6 +4255,8 @@ export interface SituationMap {
 export interface SituationMatter {
   id: ID
   lead: QueuePart
+  ended_by?: string
+  below?: MatterHandling[]
 }
 
 /** wire.SituationPerson */
@@ -4483,6 +4498,9 @@ export interface StoredMatter {
   safe?: number
   ended?: number
   results?: MatterResult[]
+  ended_by?: string
+  below?: MatterHandling[]
+  far_names?: Record<string, string>
   news: number
   parts: MatterPart[]
 }
@@ -4566,6 +4584,7 @@ export interface Summary {
   unconfirmed?: Num[]
   signal_only?: string[]
   ended?: NoticeEnd
+  trouble?: Trouble
 }
 
 /** wire.SupportHandledRequest */
@@ -5076,6 +5095,9 @@ export interface TreeSummary {
   root: number
   sites: number
 }
+
+/** delivery.Trouble */
+export type Trouble = 'late' | 'failed' | 'misses'
 
 /** state.UnansweredSite */
 export interface UnansweredSite {

@@ -133,11 +133,22 @@ it('says who handles it at another site, and needs only reading once it has ende
   const theirs = { ...plea, unread: true, taken_by: 'zhou@2' }
   await serve([theirs])
   expect(at('matter').textContent).toMatch(/古市镇 zhou 已接手/)
-  await serve([{ ...theirs, over: true }], { results: [{ by: 'zhou@2', at: 9, text: '三人获救' }] })
+  await serve([{ ...theirs, over: true }], {
+    ended_by: 'zhou@2', results: [{ by: 'zhou@2', at: 9, text: '三人获救' }],
+  })
   expect([tones(), at('matter-end'), at('matter').querySelector('.line')!.textContent])
     .toEqual([['waiting'], null, '古市镇 zhou 已结束：三人获救'])
   await click('matter-read')
   expect(posted).toEqual(['/matters/m/take {"news":1}'])
+})
+
+it('names the dispatchers of other sites, also the one who handles a report below', async () => {
+  useSites().names.set(2, '古市镇')
+  const names = { far_names: { 'zhou@2': '周敏' } }
+  await serve([{ ...plea, taken_by: 'zhou@2' }], names)
+  expect(at('matter').textContent).toMatch(/古市镇 周敏 已接手/)
+  await serve([{ kind: 'casualties', object: 'report', key: 'r', unread: true }], { below: [{ by: 'zhou@2' }], ...names })
+  expect([tones(), at('matter').querySelector('.line')!.textContent]).toEqual([['life'], '古市镇 周敏 处置中'])
 })
 
 it('lets a plea rest that was taken before the upgrade is confirmed', async () => {

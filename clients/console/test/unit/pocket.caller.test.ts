@@ -105,7 +105,8 @@ it('names who has taken the SOS, who has it after a hand-over, and who has ended
   changeMatter({ state: 'taken', taken_by: 'wu@2' })
   await says('sos-state', '平江县 wu 已接手')
   changeAlert({ state: 'cleared', cleared_by: 'wu@2', cleared_at: Date.now() })
-  changeMatter({ state: 'ended', results: [{ by: 'wu@2', at: 1, text: '两人已救出' }] })
+  // The caller's own duty room has yet to read it.
+  changeMatter({ state: 'taken', ended_by: 'wu@2', results: [{ by: 'wu@2', at: 1, text: '两人已救出' }] })
   await says('sos', /平江县 wu 已结束您的求救.*结果：两人已救出/s)
   expect([at('safe'), at('sos-text')]).toEqual([null, null])
 })

@@ -51,6 +51,14 @@ it("keeps the server's order, is red only for untaken lives, and counts the rows
   expect(fit({ rows: [1, 2, 3], total: 3 }, 3)).toEqual({ shown: [1, 2, 3], more: 0 })
 })
 
+it('says as the desk does that a matter has ended elsewhere, and who handles a report below', () => {
+  const { rows } = arrange(situation([], queued([
+    { ...matter('over', { taken_by: '古市镇 周敏' }), ended_by: '古市镇 周敏' },
+    { ...matter('r', { kind: 'casualties', object: 'report', who: '' }), below: [{ by: '古市镇 周敏' }] },
+  ]))).urgent
+  expect(rows.map((m) => [m.tone, m.line])).toEqual([['waiting', '古市镇 周敏 已结束'], ['life', '古市镇 周敏 处置中']])
+})
+
 it('shows an order or an incident once: in its row of the queue, or else beside it', () => {
   const board = arrange(situation([
     { kind: 'order', id: 'o', state: 'waiting', count: 2, of: 9, figures: { moved: 35 } },

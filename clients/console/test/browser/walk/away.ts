@@ -49,4 +49,18 @@ export async function situation({ mock, page, id, shot }: Scene): Promise<void> 
   await page.goto(`${mock.url}/situation.html#${'5'.repeat(32)}`)
   await id('verdict').waitFor()
   await shot('situation')
+
+  // Beside a map a list has little room, and one long line fills it.
+  const names = ['副指挥长', '气象局局长', '水利局局长', '自然资源局局长', '乡镇长']
+  const steps = ['a', 'b', 'c'].map((key) => ({ kind: 'step', id: key, what: '通报响应级别', count: 5, names, since: 1 }))
+  await page.route('**/api/v1/situation', async (route) => {
+    const news = await (await route.fetch()).json() as object
+    await route.fulfill({ json: { ...news, places: true, items: steps, counts: { step: steps.length } } })
+  })
+  await id('away').getByText('通报响应级别').first().waitFor()
+  await shot('situation-long-line')
+  const isCut = await id('away').evaluate((e) =>
+    e.scrollHeight > e.clientHeight + 1 || e.getBoundingClientRect().bottom > innerHeight)
+  if (isCut) throw new Error("the large screen cuts a list's last line off")
+  await page.unrouteAll({ behavior: 'ignoreErrors' })
 }
