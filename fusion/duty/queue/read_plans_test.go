@@ -6,6 +6,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/duty/queue"
+	"github.com/guantong-net/guantong/fusion/notify/delivery"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
@@ -30,6 +31,20 @@ func TestAFailedStepIsAnItemUntilItIsRepeated(t *testing.T) {
 	}
 	d.Do(command.StepAdd, state.StepChange{Run: run, N: 1})
 	c.wantEmpty(d)
+}
+
+func TestAFailedStepAtTheEndOfAResponseNeedsADispatcher(t *testing.T) {
+	d := newCounty(t).above
+	failed := func(level uint8) state.RunStep {
+		return state.RunStep{N: 1, State: state.StepFailed, Step: state.Step{Level: level, Kind: state.MessageStep}}
+	}
+	reader, ended := delivery.NewReader(d.State(), delivery.Live{}), state.PlanRun{Level: 4, Ended: 1}
+	for level, want := range map[uint8]delivery.Trouble{state.AtEnd: delivery.StepFailed, 4: ""} {
+		s, isListed, err := reader.StepWithTrouble(failed(level), ended, nil)
+		if err != nil || s.Trouble != want || isListed != (want != "") {
+			t.Errorf("a step of level %d is %+v, listed %t: %v", level, s, isListed, err)
+		}
+	}
 }
 
 func TestATaskIsAnItemFromItsDeadlineUntilItIsAnswered(t *testing.T) {
