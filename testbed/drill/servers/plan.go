@@ -188,13 +188,13 @@ func (v *planDrill) checkReview(ctx context.Context, d *harness.Drill) error {
 	var createdNames []string // a step that was done twice leaves a duplicate here
 	var titles, failed, unreached []string
 	for _, m := range messages {
-		createdNames = append(createdNames, m.Text)
+		createdNames = append(createdNames, "message "+m.Text)
 	}
 	for _, g := range groups {
-		createdNames = append(createdNames, g.Name)
+		createdNames = append(createdNames, "group "+g.Name)
 	}
 	for _, n := range notices {
-		createdNames = append(createdNames, n.Title)
+		createdNames = append(createdNames, "notice "+n.Title) // an order's call list has the words of its message
 	}
 	for _, l := range review.Lines {
 		titles = append(titles, l.Title)
@@ -208,6 +208,11 @@ func (v *planDrill) checkReview(ctx context.Context, d *harness.Drill) error {
 	d.Check("each step has worked, and is in the review's file", "none fails", harness.OrNone(failed), len(failed) == 0)
 	d.Check("the review names whom the conference couldn't call", "the 3 without a telephone",
 		harness.OrNone(unreached), len(unreached) == 3)
+	for i, name := range createdNames {
+		if slices.Index(createdNames, name) < i {
+			d.Say("twice: %s", name)
+		}
+	}
 	d.AtMost("done_twice", float64(len(createdNames)-distinct(createdNames)), 0)
 	d.Figure("first_step_ms", firstStep(review))
 	return errors.Join(err1, err2, err3, err4, err5)
