@@ -60,7 +60,7 @@ var Current = apply.NewMachine(
 	logins.SituationLinkSubject(),
 	apply.GroupEditSubject(),
 	apply.EnrolmentSubject(),
-	apply.LostSubject(),
+	sites.LostSubject(),
 	apply.LineageSubject(),
 	apply.ReleaseSubject(),
 	apply.TerminalSubject(),

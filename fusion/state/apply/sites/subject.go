@@ -72,3 +72,15 @@ func NetKeySubject() apply.Subject {
 		Again: apply.Resenders{state.NetKeyKind: netKeyAgain},
 	}
 }
+
+// LostSubject declares the status "lost" (失联) of another site: a person has tried every means, and nobody there
+// answered. The status ends as soon as the site is heard again.
+func LostSubject() apply.Subject {
+	return apply.Subject{
+		Commands: apply.Commands{
+			command.SiteLost:  apply.OnCommand[state.Lost]{Run: markSiteLost, Audit: "site.lost"},
+			command.SiteFound: apply.OnCommand[state.PeerKey]{Run: markSiteFound, Audit: "site.found"},
+		},
+		Events: apply.Events{"lost": apply.EventOf[state.Lost]},
+	}
+}
