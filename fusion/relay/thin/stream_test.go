@@ -290,7 +290,7 @@ func TestNewsOfAnAlertLeavesItsWordsOutUnlessTheReceiverLacksThem(t *testing.T) 
 		c.Sites[hub].Do(command.AlertAck, state.AlertChange{ID: id})
 		c.run(time.Hour)
 		a, err := c.Sites[2].State().Alert(id)
-		if err != nil || a.AckedAt == 0 || a.Text != words || a.Lat == nil || (!restored && octets > 55) {
+		if err != nil || a.AckedAt == 0 || a.Text != words || a.Lat == nil || (!restored && octets > virtual.OlderCardOctets) {
 			t.Errorf("restored: %v; after %d octets: %+v, %v", restored, octets, a, err)
 		}
 	}
