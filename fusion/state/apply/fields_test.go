@@ -36,6 +36,7 @@ var opFieldsSince = map[string]uint32{
 	"op 145 5":     state.ClusterVersion,
 	"op 165":       state.ClusterVersion,
 	"op 160":       state.ClusterVersion,
+	"op 170":       state.ClusterVersion,
 	"op 89 1 1 15": state.ClusterVersion, // never sent: see forOtherSites
 }
 
