@@ -211,7 +211,12 @@ func (s *sosScene) checkSOSWhenRevoked() {
 func (s *sosScene) must(errs ...error) {
 	s.t.Helper()
 	if err := errors.Join(errs...); err != nil {
-		s.t.Fatalf("%v\n%s", err, s.phone.Describe(s.t.Context()))
+		for _, page := range []*peer.Chromium{s.phone, s.desk} {
+			if page != nil {
+				s.t.Log(page.Describe(s.t.Context()))
+			}
+		}
+		s.t.Fatal(err)
 	}
 }
 

@@ -98,38 +98,6 @@ func (p *Page) Type(ctx context.Context, id, text string) error {
 	return p.driver.typeInto(ctx, id, text)
 }
 
-// untilStill is a promise that resolves when the page has drawn an element and accepts clicks on it. The
-// console sets data-still while it ignores clicks. The mark must be absent in two frames in a row: in an
-// element's first frame, this callback runs before the page sets it.
-const untilStill = `new Promise(done => {
-	const next = f => document.hidden ? setTimeout(f, 20) : requestAnimationFrame(f)
-	let wasReady = false
-	const look = () => {
-		const e = document.querySelector(%q), ready = e && !e.closest('[data-still]')
-		ready && wasReady ? done(true) : next(look)
-		wasReady = ready
-	}
-	next(() => next(look))
-})`
-
-// Click clicks the element with this data-testid, once it stands still. The console ignores clicks on a
-// button that has just moved.
-func (p *Page) Click(ctx context.Context, id string) error {
-	if _, err := Eval[bool](ctx, p, fmt.Sprintf(untilStill, selector(id))); err != nil {
-		return err
-	}
-	// A page's tab is hidden until its section is opened in the rail.
-	const closedSection = `(e => e && !e.offsetWidth && e.dataset.section || '')(document.querySelector(%q))`
-	section, err := Eval[string](ctx, p, fmt.Sprintf(closedSection, selector(id)))
-	if err == nil && section != "" {
-		err = p.Click(ctx, "rail-"+section)
-	}
-	if err != nil {
-		return err
-	}
-	return p.driver.click(ctx, id)
-}
-
 // Has reports whether the page shows an element with this data-testid.
 func (p *Page) Has(ctx context.Context, id string) (bool, error) {
 	return Eval[bool](ctx, p, fmt.Sprintf(`!!document.querySelector(%q)`, selector(id)))
