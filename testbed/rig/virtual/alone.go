@@ -30,7 +30,7 @@ func (s *Site) GoAlone() (reunite func()) {
 
 // Part returns a node that is parted from its site, and has no links yet. reunite ends it.
 func (s *Site) Part() (node *Site, reunite func()) {
-	const otherIDs = 1 << 32
+	const otherIDs = 1 << 31 // an ID holds 32 bits of the count
 	node = &Site{Number: s.Number, Key: s.Key, Record: s.Record, net: s.net, links: make(map[queue.LinkID]*Site),
 		commands: s.commands + otherIDs, stamp: s.stamp}
 	node.beginProvisional()
