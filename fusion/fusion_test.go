@@ -80,6 +80,18 @@ func TestATextIsShortenedBetweenCharacters(t *testing.T) {
 	}
 }
 
+// Calls for help, matters and invitations are told apart by the ends of their IDs.
+func TestTheDatedIDsOfOneSecondDifferAtTheirEnds(t *testing.T) {
+	ends := map[[4]byte]bool{}
+	for i := range byte(200) {
+		id := fusion.DatedID([8]byte{i}, 1_800_000_000)
+		ends[[4]byte(id[len(id)-4:])] = true
+	}
+	if len(ends) != 200 {
+		t.Errorf("200 IDs have %d different ends", len(ends))
+	}
+}
+
 func TestADatedIDGivesBackItsPartsAndNoOtherDoes(t *testing.T) {
 	id := fusion.DatedID([8]byte{1, 2, 3}, 1_800_000_000)
 	if random, seconds, ok := id.Dated(); !ok || random != [8]byte{1, 2, 3} || seconds != 1_800_000_000 {
