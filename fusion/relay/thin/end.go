@@ -156,7 +156,7 @@ func (e *End) left(number uint64) {
 }
 
 // Take gives the queue the letters of a frame or a stream's packet that has arrived, and returns its notes. genuine says
-// that something in it came from the neighbour. What was sent to all, but is for others, is no error.
+// that something in it came from the neighbour. A broadcast for other sites is no error.
 func (e *End) Take(frame []byte) (notes [][]byte, genuine bool, err error) {
 	if !hasRecords(frame) {
 		data, err := e.cfg.Pair.openFrame(e.cfg.Clock(), frame)

@@ -133,7 +133,7 @@ func (p *Pair) sentBefore(incarnation uint64) (ackedTo uint64, known bool, err e
 	return 0, false, err
 }
 
-// contextFor returns what some records can leave out. One that was sent in vain before leaves out no incarnation, since
+// contextFor returns what some records can leave out. A record that was sent in vain names its incarnation, since
 // the neighbour may have been restored from a backup.
 func (p *Pair) contextFor(records []record.Record) record.Context {
 	ctx := record.Context{From: p.cfg.Self, To: p.cfg.Neighbour}

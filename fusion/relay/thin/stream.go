@@ -166,7 +166,7 @@ func (s *Stream) isAtDevice(t queue.Ticket) bool {
 	return slices.ContainsFunc(s.atDevice, func(p *Outgoing) bool { return p.has(t) })
 }
 
-// TakenBack says that the device won't send a packet. What it had still waits.
+// TakenBack says that the device won't send a packet. Its letters stay in line.
 func (s *Stream) TakenBack(p *Outgoing) {
 	s.atDevice = slices.DeleteFunc(s.atDevice, func(x *Outgoing) bool { return x == p })
 }

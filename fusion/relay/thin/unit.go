@@ -168,7 +168,7 @@ func (s *Stream) begin(u *unit, packet int) (*transfer, error) {
 	return t, nil
 }
 
-// transferOf returns the transfer that has a ticket, or nil. One that was repeated in vain is dropped, so that the
+// transferOf returns the transfer that has a ticket, or nil. A transfer that was repeated in vain is dropped, so that the
 // letter is coded again in full, and only for the sites that lack it.
 func (s *Stream) transferOf(w queue.Waiting, ticket queue.Ticket, packet int) *transfer {
 	i := slices.IndexFunc(s.transfers, func(t *transfer) bool { return slices.Contains(t.whole.tickets, ticket) })

@@ -9,7 +9,7 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/virtual"
 )
 
-// What the best schedule pays for addresses and tags, in octets.
+// The octets of addresses and tags in the best schedule.
 const (
 	bestPacketHead = 18
 	bestRecordHead = 7

@@ -1,6 +1,6 @@
-// Package post serves neighbours of release 0.4 and field terminals. It splits frames into packets for devices that store and forward, such as a Beidou card. Such a
-// device may send a short message once a minute. Most messages arrive, after seconds or minutes and in any
-// order. Package link serves devices that keep the order.
+// Package post serves neighbours of release 0.4 and field terminals. It splits frames into packets for devices that
+// store and forward, such as a Beidou card. Such a device may send a short message once a minute. Most messages arrive,
+// after seconds or minutes and in any order. Package link serves devices that keep the order.
 //
 // Machine is one end. It gets frames of package compact, received packets and the time, and returns packets
 // to send and complete frames. A frame that fits into a packet is sent as it is. Several small ones share a

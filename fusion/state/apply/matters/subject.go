@@ -27,7 +27,7 @@ func Subject() apply.Subject {
 			command.MatterSafe: deed("matter.safe", saySafe),
 		},
 		Events: apply.Events{"matter": apply.EventOf[matter.Matter]},
-		// The op waits for a fast link. Meanwhile the other site's matter stays as it is, which is the safe side.
+		// A thin link takes the op only from a neighbour. Until it arrives, the other site's matter stays as it is.
 		Ops:       apply.Ops{op.MatterTold: apply.OnOp[toldOp]{FromSite: takeTold, Claim: toldClaim}},
 		Retention: apply.RetainBy(apply.MessageAge, retain, endedBefore),
 		Hooks: func(on *apply.Hooks) {
