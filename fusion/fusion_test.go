@@ -84,11 +84,18 @@ func TestATextIsShortenedBetweenCharacters(t *testing.T) {
 func TestTheDatedIDsOfOneSecondDifferAtTheirEnds(t *testing.T) {
 	ends := map[[4]byte]bool{}
 	for i := range byte(200) {
-		id := fusion.DatedID([8]byte{i}, 1_800_000_000)
+		id := fusion.DatedID([8]byte{i, i, i, i, i, i, i, i}, 1_800_000_000)
 		ends[[4]byte(id[len(id)-4:])] = true
 	}
 	if len(ends) != 200 {
 		t.Errorf("200 IDs have %d different ends", len(ends))
+	}
+}
+
+// The console's id.test.ts has the same ID.
+func TestADatedIDHasTheLayoutOfTheConsoles(t *testing.T) {
+	if id := fusion.DatedID([8]byte{1, 2, 3, 4, 5, 6, 7, 8}, 1_800_000_000); id.String() != "01020304050607086a4bd10405060708" {
+		t.Error(id)
 	}
 }
 

@@ -16,23 +16,19 @@ var ErrBadID = errors.New("fusion: an ID is 32 hexadecimal digits")
 
 // DatedID makes an ID from 64 random bits and the second in which it is made. A thin link then sends only the random
 // half, since it carries the time anyway. Clients may still choose any other ID.
+//
+// The second half repeats the first, XORed with the time. It must be random too, since some keys hold only an ID's end.
 func DatedID(random [8]byte, unixSeconds int64) (id ID) {
 	copy(id[:], random[:])
-	binary.BigEndian.PutUint64(id[len(random):], dateMask(random)^uint64(uint32(unixSeconds)))
+	binary.BigEndian.PutUint64(id[len(random):], binary.BigEndian.Uint64(random[:])^uint64(unixSeconds)<<32)
 	return id
 }
 
 // Dated returns the parts of a DatedID. ok is false for any other ID.
 func (id ID) Dated() (random [8]byte, unixSeconds int64, ok bool) {
 	random = [8]byte(id[:])
-	unixSeconds = int64(uint32(dateMask(random) ^ binary.BigEndian.Uint64(id[len(random):])))
+	unixSeconds = int64(binary.BigEndian.Uint32(id[:]) ^ binary.BigEndian.Uint32(id[len(random):]))
 	return random, unixSeconds, DatedID(random, unixSeconds) == id
-}
-
-// dateMask makes the IDs of one second differ in their second half too, since some keys hold only an ID's end.
-func dateMask(random [8]byte) uint64 {
-	sum := sha256.Sum256(random[:])
-	return binary.BigEndian.Uint64(sum[:])
 }
 
 // ParseID reads the form that String writes.
