@@ -116,8 +116,8 @@ func (s *siteEnrolment) admitSite(ctx context.Context, text string, options []st
 		return "", err
 	}
 	wait := false
-	p := s.peerOf(card)
-	p.Addresses, p.Via = nil, nil
+	var addresses []string
+	var forwarders []fusion.Site
 	for _, word := range options {
 		via, isVia := strings.CutPrefix(word, "via=")
 		switch {
@@ -127,22 +127,27 @@ func (s *siteEnrolment) admitSite(ctx context.Context, text string, options []st
 				if err != nil {
 					return "", err
 				}
-				p.Via = append(p.Via, n)
+				forwarders = append(forwarders, n)
 			}
 		case word == "wait":
 			wait = true
 		default:
-			p.Addresses = append(p.Addresses, word)
+			addresses = append(addresses, word)
 		}
 	}
-	if len(p.Addresses) == 0 && !wait {
-		p.Addresses = card.Addresses
+	if len(addresses) == 0 && !wait {
+		addresses = card.Addresses
 	}
-	if err := s.data.WriteAsOperator(ctx, command.PeerSet, p); err != nil {
+	err = changePeer(s.node, card.Site, func(old state.Peer) error {
+		p := s.peerOf(card, old)
+		p.Addresses, p.Via = addresses, forwarders
+		return s.data.WriteAsOperator(ctx, command.PeerSet, p)
+	})
+	if err != nil {
 		return "", err
 	}
-	enrolled := fmt.Sprintf("site %d %s is enrolled; compare by telephone: %s", p.Site, p.Name, card.Fingerprint())
-	return enrolled + s.applicantLine(p.Site), nil
+	enrolled := fmt.Sprintf("site %d %s is enrolled; compare by telephone: %s", card.Site, card.Name, card.Fingerprint())
+	return enrolled + s.applicantLine(card.Site), nil
 }
 
 // placeSite records the code of this site's division, or "none", and the site above it.

@@ -54,19 +54,21 @@ func (s *siteEnrolment) enrolTerminal(ctx context.Context, number string, addres
 	if len(addresses) > 0 {
 		home.Addresses = addresses
 	}
-	old, _ := state.Find(s.node, (*state.View).Peer, n.Terminal())
-	// A terminal is enrolled like another site, and each enrolment is a new incarnation of it.
-	enrolment := uint32(datadir.IncarnationCount(old.Incarnation)) + 1
-	c, card, err := pki.NewCredential(n, unit.Name, enrolment, home, key, time.Now())
+	var credential pki.Credential
+	err = changePeer(s.node, n.Terminal(), func(old state.Peer) (err error) {
+		// A terminal is enrolled like another site, and each enrolment is a new incarnation of it.
+		enrolment := uint32(datadir.IncarnationCount(old.Incarnation)) + 1
+		var card pki.Card
+		if credential, card, err = pki.NewCredential(n, unit.Name, enrolment, home, key, time.Now()); err != nil {
+			return err
+		}
+		return s.data.WriteAsOperator(ctx, command.PeerSet, state.Peer{Site: card.Site, Name: card.Name, CA: card.CA,
+			Key: card.Key, Box: card.Box, Revision: old.Revision, Store: old.Store})
+	})
 	if err != nil {
 		return "", err
 	}
-	p := state.Peer{Site: card.Site, Name: card.Name, CA: card.CA, Key: card.Key, Box: card.Box, Revision: old.Revision,
-		Store: old.Store}
-	if err := s.data.WriteAsOperator(ctx, command.PeerSet, p); err != nil {
-		return "", err
-	}
-	data, err := json.Marshal(c)
+	data, err := json.Marshal(credential)
 	return string(data), err
 }
 

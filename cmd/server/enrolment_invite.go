@@ -82,32 +82,25 @@ func (s *siteEnrolment) enrolAt(ctx context.Context, invitation string, place *s
 	if err != nil {
 		return "", err
 	}
-	p := s.peerOf(theirCard)
-	if err := s.keepReached(ctx, p, address); err != nil {
+	if err := s.keepReached(ctx, theirCard, address, false); err != nil {
 		return "", err
 	}
 	return fmt.Sprintf("site %d %s and this one have enrolled each other\n  its fingerprint  %s\n  ours             %s",
-		p.Site, p.Name,
-		theirCard.Fingerprint(), ourCard.Fingerprint()), nil
-}
-
-// peerOf returns the site of a card. A known one keeps its limit for waiting ops, and its forwarding sites. A
-// new one is a mere neighbour, whatever its card says.
-func (s *siteEnrolment) peerOf(card pki.Card) state.Peer {
-	p := member.PeerOf(card)
-	old, _ := state.Find(s.node, (*state.View).Peer, p.Site)
-	p.Revision, p.Store, p.Via = old.Revision, old.Store, old.Via
-	p.AsNeighbour = state.Upgraded(s.node) // before, the upgrade marks it
-	return p
+		theirCard.Site, theirCard.Name, theirCard.Fingerprint(), ourCard.Fingerprint()), nil
 }
 
 // keepReached enrols a site that has just enrolled this one, with the address at which it was reached.
-func (s *siteEnrolment) keepReached(ctx context.Context, p state.Peer, address string) error {
-	if !slices.Contains(p.Addresses, address) {
-		p.Addresses = append([]string{address}, p.Addresses[:min(len(p.Addresses), maxPeerAddresses-1)]...)
-	}
-	if err := s.data.WriteAsOperator(ctx, command.PeerSet, p); err != nil {
-		return fmt.Errorf("site %d has enrolled this one, but is not enrolled here: %w", p.Site, err)
+func (s *siteEnrolment) keepReached(ctx context.Context, card pki.Card, address string, uninvited bool) error {
+	err := changePeer(s.node, card.Site, func(old state.Peer) error {
+		p := s.peerOf(card, old)
+		p.Uninvited = uninvited
+		if !slices.Contains(p.Addresses, address) {
+			p.Addresses = append([]string{address}, p.Addresses[:min(len(p.Addresses), maxPeerAddresses-1)]...)
+		}
+		return s.data.WriteAsOperator(ctx, command.PeerSet, p)
+	})
+	if err != nil {
+		return fmt.Errorf("site %d has enrolled this one, but is not enrolled here: %w", card.Site, err)
 	}
 	return nil
 }

@@ -27,13 +27,11 @@ func (s *siteEnrolment) linkWith(ctx context.Context, address string) (string, e
 	if err != nil {
 		return "", err
 	}
-	p := s.peerOf(theirs)
-	p.Uninvited = true
-	if err := s.keepReached(ctx, p, address); err != nil {
+	if err := s.keepReached(ctx, theirs, address, true); err != nil {
 		return "", err
 	}
 	return fmt.Sprintf("site %d %s and this one have enrolled each other; \"site list\" shows when the link is up",
-		p.Site, p.Name), nil
+		theirs.Site, theirs.Name), nil
 }
 
 // exchangeCards has the member of our tree at an address enrol this site, and returns its card.
@@ -57,12 +55,14 @@ func (s *siteEnrolment) treeMember(site fusion.Site) tree.Identity {
 // admitMember enrols a site that has run "site link", or was found nearby, or a member's terminal. It doesn't
 // change an administrator's enrolment.
 func (s *siteEnrolment) admitMember(ctx context.Context, card pki.Card, from string) error {
-	if old, _ := state.Find(s.node, (*state.View).Peer, card.Site); old.CA != nil && !old.Uninvited && !card.Site.Terminal() {
-		return nil
-	}
-	p := s.peerOf(card)
-	p.Uninvited, p.Addresses = true, nil // it dials us, from wherever it is
-	return s.node.WriteAs(ctx, command.PeerSet, fusion.ID{}, "system", from, p)
+	return changePeer(s.node, card.Site, func(old state.Peer) error {
+		if old.CA != nil && !old.Uninvited && !card.Site.Terminal() {
+			return nil
+		}
+		p := s.peerOf(card, old)
+		p.Uninvited, p.Addresses = true, nil // it dials us, from wherever it is
+		return s.node.WriteAs(ctx, command.PeerSet, fusion.ID{}, "system", from, p)
+	})
 }
 
 // joinTree enrols this site with the one that invited it, and takes that as its parent. The words are the invitation
