@@ -10,11 +10,12 @@ import (
 // Hooks let a subject add its work to another subject's commands, which needn't know it. Each field is one moment, such
 // as "a group has ended". A subject registers a function with Do, and those run in the order of the rulebook.
 type Hooks struct {
-	MessagePosting hook[*state.Message] // our message is checked, and may still be changed
-	MessageComing  hook[*state.Message] // the same for another site's message
-	MessagePosted  hook[state.Message]  // our message is stored, but not yet sent
-	MessageSent    check[state.Message]
-	MessageCame    pairCheck[state.Message, fusion.Site] // another site's message is stored
+	MessagePosting  hook[*state.Message] // our message is checked, and may still be changed
+	MessageComing   hook[*state.Message] // the same for another site's message
+	MessageNumbered hook[state.Message]  // any message has its place in the record, but isn't stored yet
+	MessagePosted   hook[state.Message]  // our message is stored, but not yet sent
+	MessageSent     check[state.Message]
+	MessageCame     pairCheck[state.Message, fusion.Site] // another site's message is stored
 	// AuthorOfAnswer names the user for whom another site writes a message in the name of one of our units.
 	AuthorOfAnswer func(*Change, state.MessageOp, *op.Op) (string, error)
 

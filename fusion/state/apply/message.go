@@ -249,8 +249,7 @@ func (c *Change) indexMessage(m state.Message) {
 		c.Set(k, m.ID[:])
 	}
 	c.IndexHeeded(m)
-	c.noteMessagePace()
-	c.index().Add(m.Seq, m.Text)
+	c.Rules.On.MessageNumbered.Run(c, m)
 	c.noteUrgentMessage(m)
 	c.noteMessageCame(m)
 }

@@ -13,6 +13,7 @@ func SearchSubject() Subject {
 	return Subject{
 		Retention: Expiry{Run: (*Change).catchUpIndex, Due: indexLags},
 		Hooks: func(on *Hooks) {
+			on.MessageNumbered.Do((*Change).indexWords)
 			on.MessagePosted.Do(func(c *Change, _ state.Message) { c.index().Fill() })
 		},
 	}
@@ -25,6 +26,11 @@ func (c *Change) index() *search.Index {
 			m, there := state.MessageBySeq(c, seq)
 			return m.Text, there
 		}}
+}
+
+func (c *Change) indexWords(m state.Message) {
+	c.noteMessagePace()
+	c.index().Add(m.Seq, m.Text)
 }
 
 func indexLags(r kv.Source, x state.ExpireChange) bool {
