@@ -276,3 +276,46 @@ func TestAnotherSitesResultIsInTheDutyLog(t *testing.T) {
 		t.Errorf("the county's log has %q", lines)
 	}
 }
+
+func TestSafetyOutlastsTheCallersEarlierWordsThatComeLater(t *testing.T) {
+	for name, write := range map[string]func(c *county, caller fusion.Number){
+		"in a carrier that grows": func(c *county, caller fusion.Number) {
+			c.below.write(caller, "三人被困，请求救援")
+			c.run(2 * time.Minute)
+			c.below.write(caller, "还有两人被困，请求救援")
+		},
+		"in a text that a cut has held up": func(c *county, caller fusion.Number) {
+			c.shareGroup()
+			c.below.Disconnect(c.above.Site)
+			c.below.writeToGroup(caller, "三人被困，请求救援")
+			c.After(3*time.Minute, func() { c.below.Connect(c.above.Site) })
+		},
+		"in a text that is read above before it climbs": func(c *county, caller fusion.Number) {
+			c.shareGroup()
+			plea := c.below.writeToGroup(caller, "三人被困，请求救援")
+			c.run(5 * time.Second)
+			c.above.read(plea)
+		},
+	} {
+		c := newCounty(t)
+		write(c, c.below.addPerson(1))
+		c.below.Do(command.MatterSafe, matter.Deed{Matter: c.wantMatter(c.below, queue.Plea, "").ID})
+		c.run(5 * time.Minute)
+		if items := c.items(c.above); len(items) != 1 || items[0].Safe == 0 {
+			t.Errorf("%s: the county has %+v", name, items)
+		}
+	}
+}
+
+func TestTheCallersSiteTakesBackASafetyThatAFurtherCallHasOvertaken(t *testing.T) {
+	c := newCounty(t)
+	sos := c.below.Do(command.AlertRaise, state.Alert{Unit: c.below.addPerson(1)})
+	c.run(70 * time.Second)
+	b := matter.NewBook(kv.NewOverlay(c.above.Record), c.above.State(), must(c.above.State().Site()), state.MillisOf(c.Now))
+	for i, safe := range []bool{true, false} {
+		b.Hear(sos, matter.Told{From: c.below.Number, Stamp: uint64(i + 1), Safe: safe}, func(matter.Part) bool { return true })
+		if m := b.Matter(matter.Deed{Part: sos}); (m.Safe != 0) != safe {
+			t.Errorf("told safe %v: %+v", safe, m)
+		}
+	}
+}

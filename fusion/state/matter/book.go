@@ -224,6 +224,8 @@ func (b *Book) Hear(part fusion.ID, t Told, mayTell func(Part) bool) {
 	}
 	if t.Safe && m.Safe == 0 && m.State != Ended && !m.hasCallForHelpAfter(i) {
 		m.Safe = b.now
+	} else if !t.Safe && t.From == m.Parts[i].Unit.Site() { // a further call may have overtaken the word "safe"
+		m.Safe = 0
 	}
 }
 

@@ -64,7 +64,7 @@ func toldOf(m matter.Matter) (x toldOp, isNews bool) {
 			x.Unread = append(x.Unread, p.ID)
 		}
 	}
-	return x, len(x.Parts) > 0 && (x.Safe || x.TakenBy != "")
+	return x, len(x.Unread) > 0 || (len(x.Parts) > 0 && (x.Safe || x.TakenBy != ""))
 }
 
 func isReadPlea(p matter.Part) bool {
@@ -77,7 +77,8 @@ func tellOtherSites(c *apply.Change, change matter.Change) {
 	m := change.After
 	before, wasNews := toldOf(change.Before) // the earlier op may still wait for a link, and must then be replaced
 	x, isNews := toldOf(m)
-	if (isNews || wasNews) && matter.IsLocal(c.Cmd.By) && string(c.Encode(before)) != string(c.Encode(x)) {
+	differs := string(c.Encode(before)) != string(c.Encode(x)) || (x.Safe && carrierHasGrown(change))
+	if (isNews || wasNews) && matter.IsLocal(c.Cmd.By) && differs {
 		tell(c, m, "matter "+m.ID.String(), x)
 	}
 	// A result is told once the whole matter has ended. Each has its own op, so that none replaces another.
@@ -92,8 +93,17 @@ func tellOtherSites(c *apply.Change, change matter.Change) {
 	}
 }
 
+// carrierHasGrown reports whether earlier words were added to one of our carriers. The sites above take them for a new
+// call for help, so they must be told again that the caller is safe.
+func carrierHasGrown(change matter.Change) bool {
+	return slices.ContainsFunc(change.After.Parts, func(p matter.Part) bool {
+		isOlder := func(old matter.Part) bool { return old.ID == p.ID && old.Version != p.Version }
+		return p.IsOwnCarrier() && slices.ContainsFunc(change.Before.Parts, isOlder)
+	})
+}
+
 func tell(c *apply.Change, m matter.Matter, about string, x toldOp) {
-	for _, to := range sitesConcerned(c, x.Parts) {
+	for _, to := range sitesConcerned(c, slices.Concat(x.Parts, x.Unread)) {
 		x.Awaits = slices.DeleteFunc(slices.Clone(x.Parts), func(id fusion.ID) bool {
 			a, _ := kv.Get[state.Alert](c, table.Alert.OfID(id))
 			return !a.CallsInvolve(to)
@@ -143,11 +153,9 @@ func isBelow(r kv.Source, s, other fusion.Site) bool {
 	return slices.Contains(state.SitesAbove(r, s), other)
 }
 
-// fileNow files an alert, a plea or a report that has come in this same command, whose events are followed only at its end.
+// fileNow files an alert, a plea or a report that may have come or changed in this same command, whose events are
+// followed only at its end.
 func fileNow(c *apply.Change, b *matter.Book, id fusion.ID) {
-	if b.Matter(matter.Deed{Part: id}) != nil {
-		return
-	}
 	if a, there := kv.Get[state.Alert](c, table.Alert.OfID(id)); there {
 		b.Follow(state.Event{Type: "alert", Data: a})
 	} else if m, there := kv.Get[state.Message](c, table.Message.OfID(id)); there {
