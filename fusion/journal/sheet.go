@@ -16,7 +16,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/voice/codec"
+	"github.com/guantong-net/guantong/fusion/voice/soundfile"
 )
 
 // Sheet makes an export readable for people: a table for Excel and WPS, and audio for any player. It has
@@ -100,19 +100,7 @@ func (r *Recorder) decodeReadable(ctx context.Context, b state.Burst, emit func(
 // writeWAV writes 16-bit mono PCM.
 func (r *Recorder) writeWAV(ctx context.Context, w io.Writer, b state.Burst, samples int) error {
 	out := bufio.NewWriter(w)
-	octets := uint32(2 * samples)
-	head := binary.LittleEndian.AppendUint32([]byte("RIFF"), 36+octets)      // 36: the rest of the header
-	head = binary.LittleEndian.AppendUint32(append(head, "WAVEfmt "...), 16) // 16: the size of the fmt chunk
-	for _, v := range []uint16{1, 1} {                                       // PCM, mono
-		head = binary.LittleEndian.AppendUint16(head, v)
-	}
-	head = binary.LittleEndian.AppendUint32(head, codec.PCMRate)
-	head = binary.LittleEndian.AppendUint32(head, 2*codec.PCMRate) // octets per second
-	for _, v := range []uint16{2, 16} {                            // octets and bits of a sample
-		head = binary.LittleEndian.AppendUint16(head, v)
-	}
-	head = binary.LittleEndian.AppendUint32(append(head, "data"...), octets)
-	if _, err := out.Write(head); err != nil {
+	if _, err := out.Write(soundfile.WAVHeader(samples)); err != nil {
 		return err
 	}
 	err := r.decodeReadable(ctx, b, func(pcm []int16) error { return binary.Write(out, binary.LittleEndian, pcm) })

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/guantong-net/guantong/fusion/program"
 )
 
 // The better voice is an optional synthesiser (VoiceDeps.Better) that is tried first. If it fails or is too slow, the
@@ -16,7 +18,7 @@ type Synthesiser func(ctx context.Context, text string) ([]byte, error)
 // Program returns the Synthesiser of a command that reads standard input and writes to standard output.
 func Program(command []string) Synthesiser {
 	return func(ctx context.Context, text string) ([]byte, error) {
-		return run(ctx, command, []byte(respell(command[0], text)+"\n"))
+		return program.Run(ctx, command, []byte(respell(command[0], text)+"\n"))
 	}
 }
 

@@ -34,7 +34,7 @@ func TestAPreviewHasTheWordsAndTheSoundOfACall(t *testing.T) {
 	if preview.Words != words || preview.Fallback || !slices.Equal(given, []string{words, words}) {
 		t.Errorf("the preview says %q, and the voice got %q", preview.Words, given)
 	}
-	if len(call) != samples(2*time.Second) || !slices.Equal(must(readWAV(preview.Sound)), call) {
+	if len(call) != samples(2*time.Second) || !slices.Equal(must(decode(t.Context(), preview.Sound)), call) {
 		t.Error("the preview and the call aren't both the better voice's sound")
 	}
 }

@@ -2,12 +2,11 @@ package spoken
 
 import (
 	"context"
-	"encoding/binary"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/voice/codec"
+	"github.com/guantong-net/guantong/fusion/voice/soundfile"
 )
 
 // Preview reads a text as a call would. It shares neither the calls' turn nor their cache, so no call waits for
@@ -31,21 +30,6 @@ func (v *Voice) Preview(ctx context.Context, s notify.Speech) (p notify.SpeechPr
 			return p, fusion.E(fusion.Conflict, state.NoSpeech, "%v", err)
 		}
 	}
-	p.Sound = writeWAV(v.withExerciseMark(pcm, s.Exercise != ""))
+	p.Sound = soundfile.WAV(v.withExerciseMark(pcm, s.Exercise != ""))
 	return p, nil
-}
-
-func writeWAV(pcm []int16) []byte {
-	const channels, sampleSize = 1, 2
-	le, size := binary.LittleEndian, uint32(sampleSize*len(pcm))
-	file := le.AppendUint32([]byte("RIFF"), riffHeaderSize+fmtChunkSize+chunkHeaderSize+size)
-	file = le.AppendUint32(append(file, "WAVEfmt "...), fmtChunkSize)
-	file = le.AppendUint16(le.AppendUint16(file, formatPCM), channels)
-	file = le.AppendUint32(le.AppendUint32(file, codec.PCMRate), codec.PCMRate*sampleSize)
-	file = le.AppendUint16(le.AppendUint16(file, sampleSize), 8*sampleSize)
-	file = le.AppendUint32(append(file, "data"...), size)
-	for _, sample := range pcm {
-		file = le.AppendUint16(file, uint16(sample))
-	}
-	return file
 }

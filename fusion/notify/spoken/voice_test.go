@@ -48,14 +48,6 @@ func TestEspeakPronouncesAnEarthquake(t *testing.T) {
 	}
 }
 
-func TestABrowsersRecordingIsDecoded(t *testing.T) {
-	needs.Programs(t, "ffmpeg")
-	webm := must(run(t.Context(), []string{"ffmpeg", "-loglevel", "error", "-i", "pipe:0", "-c:a", "libopus", "-f", "webm", "pipe:1"}, wav(time.Second)))
-	if pcm, err := decode(t.Context(), webm); len(pcm) < samples(900*time.Millisecond) || len(pcm) > samples(1100*time.Millisecond) {
-		t.Errorf("%d samples: %v", len(pcm), err)
-	}
-}
-
 func TestBrokenProgramsNameTheirCause(t *testing.T) {
 	for want, program := range map[string][]string{
 		"not found": {"guantong-has-no-such-program"}, "no voice": {"sh", "-c", "echo no voice >&2; exit 1"}, "not WAV": {"true"},
@@ -79,13 +71,4 @@ func TestALongTextEndsAfterAWholeSentence(t *testing.T) {
 	if got := sanitiseText(strings.Repeat("请不要靠近河道和山坡。", 100)); !strings.HasSuffix(got, "山坡。其余内容请查看文字预警。") || len([]rune(got)) > maxText+20 {
 		t.Error(got)
 	}
-}
-
-func FuzzWAVStaysInProportion(f *testing.F) {
-	f.Add(wav(time.Millisecond))
-	f.Fuzz(func(t *testing.T, file []byte) {
-		if pcm, _ := readWAV(file); len(pcm) > len(file) {
-			t.Errorf("%d samples from %d octets", len(pcm), len(file))
-		}
-	})
 }

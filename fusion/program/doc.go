@@ -1,0 +1,2 @@
+// Package program runs a helper program, such as ffmpeg, on one input.
+package program

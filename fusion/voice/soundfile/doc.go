@@ -1,0 +1,2 @@
+// Package soundfile converts between files of sound and PCM at codec.PCMRate.
+package soundfile
