@@ -170,6 +170,7 @@ type Deps struct {
 	// Ways fills in the routes of the messages in list that are still waiting.
 	Ways          func(ctx context.Context, list []wire.CarriageInfo) error
 	Thin          ThinLinks
+	ShowSketch    ShowSketch
 	Others        Others // reaches the site's other nodes; nil means that there are none
 	Recordings    Recordings
 	Player        Player

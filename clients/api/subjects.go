@@ -177,6 +177,7 @@ func (s *Server) siteSubjects() []declarer {
 			partnerLinks: d.PartnerLinks},
 		&peerRoutes{base: b, sites: rules.sites, masks: rules.masks, siteLinks: d.Sites},
 		&thinRoutes{base: b, poster: s.dispatch.Poster, thinLinks: d.Thin, carriages: s.carriages},
+		&sketchRoutes{base: b, thinLinks: d.Thin, show: d.ShowSketch},
 		&eventRoutes{base: b, acceptSocket: s.hub.accept, eventRules: s.eventRules, ownNotices: s.dispatch.OwnNotices,
 			masks: rules.masks},
 		&auditRoutes{base: b},

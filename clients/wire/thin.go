@@ -22,6 +22,19 @@ type ThinWay struct {
 	Held string `json:"held,omitempty"`
 }
 
+// FileWay says how far an attachment has come towards a site that only a thin link reaches. Just the small form of a
+// photo or a voice note crosses. Every original waits for a fast link.
+type FileWay struct {
+	Hash string      `json:"hash"` // names the file
+	Kind string      `json:"kind"` // one of: photo, voice, other
+	Site fusion.Site `json:"site"` // the far end of the thin link
+	Name string      `json:"name"` // that site's name
+	// State is that of the small form, one of: waiting, arrived, needs_fast (none goes), no_program (this server lacks
+	// ffmpeg or codec2), unreadable.
+	State string   `json:"state"`
+	Way   *ThinWay `json:"way,omitempty"` // of a small form that waits; absent while it is made, or far down the line
+}
+
 // WayRequest is the body of POST /ways: a message that is being written.
 type WayRequest struct {
 	To         []fusion.Number   `json:"to"`         // groups, units, positions
@@ -39,7 +52,7 @@ type ThinLine struct {
 type ThinItem struct {
 	ID         fusion.ID         `json:"id"`             // with Site, it names the item
 	Site       fusion.Site       `json:"site"`           // the site that it waits for
-	Kind       string            `json:"kind"`           // one of: message, alert, warning, report, other
+	Kind       string            `json:"kind"`           // one of: message, alert, warning, report, photo, voice, other
 	Object     fusion.ID         `json:"object"`         // the ID of the message, alert, warning or report
 	From       fusion.Number     `json:"from,omitempty"` // its sender
 	Text       string            `json:"text,omitempty"` // its beginning; absent if it only passes through this site

@@ -149,7 +149,7 @@ var scenarios = []harness.Scenario{
 		What: "a tree of sites on four levels, 1402 in virtual time and 40 as real servers: a message to all, a " +
 			"warning's evidence, a typhoon, speech, positions and idle costs, beside nats-server"},
 	{Kind: "run", Name: "thin", Prepare: province.RunThin,
-		What: "townships have only Beidou, shortwave or a stick: what people's words cost and how long they wait, " +
+		What: "townships have only Beidou, shortwave or a stick: what people's words and photos cost and how long they wait, " +
 			"also by a neighbour and round a dead county"},
 	{Kind: "run", Name: "scene", Needs: harness.OwnNetwork, Prepare: scene.Prepare,
 		What: "a township's drone is watched and its desk is called from the province, by satellite; vehicles find " +

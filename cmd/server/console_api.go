@@ -19,6 +19,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/nodes/gossip"
 	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/relay/sketch"
 	"github.com/guantong-net/guantong/fusion/storage/sealed"
 	"github.com/guantong-net/guantong/transports"
 )
@@ -69,6 +70,7 @@ func (s *server) openConsole(ctx context.Context) error {
 		FloorLog: s.storage.floorLog,
 		Others:   otherNodes, Origins: s.nodes.origins.All, Nodes: s.nodes.overview.All, Away: s.nodes.overview.Away,
 		Sites: s.links.sites.All, Ways: s.links.sites.Fill, Thin: s.links.sites,
+		ShowSketch:     sketch.NewCoder(s.speech.codec2).Show,
 		WatchLocations: s.links.watchLocations, Partners: s.partners.gate, PartnerLinks: s.partners.links,
 
 		Hasher: s.people.hasher, Sessions: sessions, Presence: s.people.presence, Phones: s.people.enrolledPhones,

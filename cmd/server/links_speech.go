@@ -51,6 +51,24 @@ func (s *siteLinks) sendSketches(ctx context.Context) error {
 	})
 }
 
+// sendFileSketches runs at the leader, which needn't be the node with the thin link.
+func (s *siteLinks) sendFileSketches(ctx context.Context) error {
+	files := sketch.Files{Record: s.node, Open: s.storage.library().Open, Make: sketch.NewCoder(s.speech.codec2).Make, Log: s.log,
+		Send: func(ctx context.Context, x state.FileSketch) error {
+			return s.node.WriteOrHold(ctx, command.FileSketch, fusion.ID{}, x)
+		}}
+	for range jobs.Every(ctx, time.Second) {
+		if !s.node.Leads() && !s.node.StandsIn() {
+			continue
+		}
+		if err := files.SendOwed(ctx); err != nil && ctx.Err() == nil {
+			s.log.WarnContext(ctx, "a photo or a voice note isn't on its way by the thin link yet", "error", err)
+			jobs.Pause(ctx, 10*time.Second)
+		}
+	}
+	return nil
+}
+
 func (s *siteLinks) replan() {
 	if s.intersite != nil {
 		s.intersite.Review()

@@ -97,6 +97,7 @@ func (s *server) laterParts() []part {
 		{speechStage, "tie lines", s.telephony.ties.Run, hasRelay},
 		{speechStage, "sites", s.links.sites.Run, hasRelay},
 		{speechStage, "sketches", s.links.sendSketches, hasRelay},
+		{speechStage, "file sketches", s.links.sendFileSketches, hasRelay},
 
 		{journalStage, "journal", s.storage.recorder.Run, always},
 		{journalStage, "recordings", s.pictures.videoRecorder.Run, always},

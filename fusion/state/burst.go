@@ -69,10 +69,10 @@ type SketchOp struct {
 // HeardThin means that the other site has a sketch of the burst and waits for the full recording.
 const HeardThin CarriageState = "thin"
 
-const (
-	maxSketch   = 12 << 10           // octets
-	sketchMagic = "\xc0\xde\xc2\x01" // the first octets of a Codec2 file
-)
+// MaxSketch limits the octets of a burst's or an attachment's sketch.
+const MaxSketch = 12 << 10
+
+const sketchMagic = "\xc0\xde\xc2\x01" // the first octets of a Codec2 file
 
 // SketchName is the name of the file that holds a sketch.
 func SketchName(data []byte) string {
@@ -95,8 +95,8 @@ func SketchIn(content op.Content) (name string, data []byte, ok bool) {
 
 // CheckSketch refuses data that isn't a Codec2 recording, or is too large.
 func CheckSketch(data []byte) error {
-	if len(data) <= len(sketchMagic) || len(data) > maxSketch || string(data[:len(sketchMagic)]) != sketchMagic {
-		return refuse.Bad("bad_sketch", "a sketch is a recording in Codec2 of at most %d octets", maxSketch)
+	if len(data) <= len(sketchMagic) || len(data) > MaxSketch || string(data[:len(sketchMagic)]) != sketchMagic {
+		return refuse.Bad("bad_sketch", "a sketch is a recording in Codec2 of at most %d octets", MaxSketch)
 	}
 	return nil
 }

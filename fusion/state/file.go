@@ -24,6 +24,8 @@ type Content struct {
 	Gone bool  `json:"gone,omitempty"` // From no longer has it
 	// Of lists the messages and bursts that name it, at most maxListedObjects.
 	Of []fusion.ID `json:"of"`
+	// Sketch is the small form of a photo or a voice note that crosses a thin link: see GET /files/{hash}/sketch.
+	Sketch *ContentSketch `json:"sketch,omitempty"`
 }
 
 // ContentKey names a file by its hash.

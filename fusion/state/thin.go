@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -15,12 +16,14 @@ import (
 
 // Cargo is what an op brings, as a dispatcher knows it.
 type Cargo struct {
-	Kind string // message, alert, warning, report or other
+	Kind string // message, alert, warning, report, photo, voice or other
 	ID   fusion.ID
 	From fusion.Number // 0: nobody
 	Text string        // its text or title
 	At   Millis
 	Own  bool `json:"-"` // a warning that one of our sites has written, mostly from a template
+	// Files is how many attachments a message names.
+	Files int `json:"-"`
 }
 
 // CargoOf describes an op, or the one inside a parcel or a vouched copy. An unreadable one has only its kind.
@@ -31,7 +34,15 @@ func (v *View) CargoOf(o *op.Op) (Cargo, error) {
 		switch o.Type {
 		case op.MessageSent:
 			x, _ := OpPayload[MessageOp](o)
-			c.Kind, c.From, c.Text = "message", x.From, x.Text
+			c.Kind, c.From, c.Text, c.Files = "message", x.From, x.Text, len(x.Attachments)
+		case op.FileSketched:
+			x, _ := OpPayload[FileSketch](o)
+			m, a, _ := x.Find(r)
+			c.Kind, c.ID, c.From = cmp.Or(SketchKind(a.Type), c.Kind), x.SketchID(), m.From
+		case op.BurstSketched:
+			x, _ := OpPayload[SketchOp](o)
+			b, _ := kv.Get[Burst](r, table.Burst.OfID(x.Burst))
+			c.Kind, c.From = VoiceSketch, b.Talker
 		case op.MailSent:
 			x, _ := OpPayload[MailOp](o)
 			c.Kind, c.ID, c.From, c.Text = "message", x.Message, x.From, x.Text

@@ -325,6 +325,7 @@ func New(t testing.TB, opt Options) *House {
 		Nodes:         func() []wire.NodeState { return h.site.nodes(h) },
 		Sites:         func() ([]wire.SiteState, error) { return nil, nil },
 		Thin:          opt.Thin,
+		ShowSketch:    showSketch,
 		Ways:          func(context.Context, []wire.CarriageInfo) error { return nil },
 		Gateways:      func() []wire.GatewayState { return nil },
 		Registrations: func() []wire.Registration { return nil },

@@ -32,3 +32,8 @@ func (t ThinLinks) Preview(_ context.Context, m state.Message) ([]wire.ThinWay, 
 
 // Stages implements api.ThinLinks.
 func (ThinLinks) Stages(context.Context) map[delivery.Letter]delivery.Stage { return nil }
+
+// showSketch shows a sketch as it is.
+func showSketch(_ context.Context, mediaType string, sketch []byte) ([]byte, string, error) {
+	return sketch, mediaType, nil
+}

@@ -24,6 +24,7 @@ type Claim struct {
 	Vital   bool          // words from or for somebody who has called for help: they count as flash, and take any bearer
 	Chat    bool          // it counts as Help only because it is for the duty room: it has no words of distress
 	Leads   bool          // an order, its call-off or a warning: it goes first among its precedence
+	Sketch  bool          // a photo or speech in small form: it goes as State, but dispatchers see it and may move it
 	Sender  fusion.Number // whose share of the link it uses; 0: nobody's
 	Subject string        // the same in all ops about one call for help, or with one sum
 	Defines string        // the unit or group that it makes known

@@ -96,6 +96,9 @@ const (
 
 	NetKeyTold Type = 170 // the key of the sender's broadcasts on a thin link
 
+	FileSketched    Type = 175 // the small form of a photo or a voice note, for sites that can't fetch it now
+	FileSketchAsked Type = 176 // a dispatcher wants that first
+
 	UnitsDefined Type = 97 // several units of the sender
 	NamesAsked   Type = 98 // a request for the destination's units in a group
 	ReceiptsMade Type = 99 // several receipts for one message

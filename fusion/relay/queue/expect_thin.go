@@ -19,6 +19,8 @@ const (
 	vouchedRecord = 48
 	warningRecord = 46 // as a template's fields
 	otherRecord   = 20
+	sketchRecord  = 30
+	namedFile     = 70 // an attachment's hash, name, type and size
 	// broadcastOctets is what a signature and a list of receivers take more than a pair's tag.
 	broadcastOctets = ed25519.SignatureSize + 10
 	pieceOctets     = 5 // what each piece of a long letter needs besides its data
@@ -27,9 +29,11 @@ const (
 // recordOctets estimates an op's record, since coding each text for that would be slow. Coded text has about a third of
 // the size of UTF-8.
 func recordOctets(o *op.Op, c state.Cargo) int {
-	switch coded := len(c.Text) / 3; {
+	switch coded := len(c.Text)/3 + c.Files*namedFile; {
 	case o.Type == op.CircularPassed:
 		return len(o.Payload)
+	case o.Type == op.FileSketched || o.Type == op.BurstSketched:
+		return sketchRecord + len(o.Payload)
 	case c.Kind == "warning" && c.Own:
 		return warningRecord + coded
 	case c.Kind != "message" && c.Kind != "alert":

@@ -31,7 +31,7 @@ func (m *Machine) firstWords(limit int, compare func(a, b *queuedLetter) int) (f
 	type way struct{ dest, from fusion.Site }
 	depends := make(map[way]bool)
 	for _, e := range m.letters {
-		if e.claim == nil || e.claim.Class > op.News || e.handedTo != 0 {
+		if e.claim == nil || (e.claim.Class > op.News && !e.claim.Sketch) || e.handedTo != 0 {
 			continue
 		}
 		thin, known := depends[way{e.Dest, e.From}]

@@ -41,7 +41,7 @@ func (e *queuedLetter) isAboutHelp() bool {
 }
 
 func (e *queuedLetter) isMovable() bool {
-	return e.claim != nil && e.claim.Class == op.Words && !e.claim.Vital && e.claim.Defines == ""
+	return e.claim != nil && (e.claim.Sketch || (e.claim.Class == op.Words && !e.claim.Vital && e.claim.Defines == ""))
 }
 
 // moveOf returns a letter's move and its index. The move is empty if there is none.
@@ -61,6 +61,11 @@ func (m *Machine) movedRank(e *queuedLetter) rank {
 	case state.MoveLater:
 		r.class, r.lane = op.Later, lastLane
 	case state.MoveForward:
+		if e.claim.Sketch { // it takes many packets, so it passes only words below immediate
+			r.class, r.lane, r.lift = op.Words, plainLane, int(r.precedence)
+			r.turn, r.anyBearer = time.Time{}.Add(time.Duration(i)), !m.isUrgentEnough(e, e.ownRank)
+			break
+		}
 		first := m.behindHelp()
 		// Allow every bearer only if none would take the letter. Otherwise it might leave a working link for an untried
 		// one.

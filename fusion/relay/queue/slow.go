@@ -138,16 +138,32 @@ func (m *Machine) Spare(dest fusion.Site, p fusion.Precedence, within time.Durat
 		if l.neighbour != dest || l.profile.isFast() || l.profile.Lowest.Above(p) || !m.reachable(l) {
 			continue
 		}
-		if busy := l.octetsBefore(fusion.Routine) > 0; busy {
+		if !m.isIdle(l) {
 			continue
 		}
 		octets := int64(within.Seconds() * float64(l.profile.Rate) / 8)
 		if l.profile.Period > 0 {
 			octets = min(octets, int64(within/l.profile.Period)*int64(l.profile.Packet))
 		}
+		if l.profile.Period > 0 && l.streams { // words overtake at each packet, so it may take longer
+			octets = max(octets, sparePackets*int64(l.profile.Packet))
+		}
 		largest = max(largest, min(octets, compact.MaxFrame/2)-thinFrameOverhead)
 	}
 	return largest
+}
+
+// sparePackets are what an idle card has to spare: ten seconds of speech, if each has 229 octets.
+const sparePackets = 9
+
+// isIdle reports whether nothing waits for a link's device.
+func (m *Machine) isIdle(l *link) bool {
+	for x := range m.sameDevice(l) {
+		if x.octetsBefore(fusion.Routine) > 0 && (x == l || !m.unanswered(x)) {
+			return false
+		}
+	}
+	return true
 }
 
 // thinFrameOverhead is the size of a frame around an op's payload if nothing in it can be shortened, with a

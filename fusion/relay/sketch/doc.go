@@ -1,12 +1,6 @@
-// Package sketch sends speech over thin bearers. If another site didn't hear a burst live, and its recording
-// can't get there either, the burst is sent as an op in a very low bit rate. Shortwave carries ten seconds of
-// speech in less than a minute that way. The other site plays it as late speech (迟到话音, 低码率) until the
-// recording itself arrives.
+// Package sketch makes the small forms in which speech and photos cross thin links. The other site shows a sketch until
+// it has the original. See "Photos and speech" in ../THIN.md.
 //
-// Invariants:
-//
-//   - Sketches use a bearer only while nothing else waits for it. So a new message waits for one sketch at
-//     most, and an urgent one for none.
-//   - Each burst is sent to a site once.
-//   - Bursts older than Config.Age wait for a link that can carry recordings.
+// Run sends the bursts that another site didn't hear live, while the link is idle. Each goes to a site once, and
+// old ones wait for a link that carries recordings. Files sends the sketches of attachments, which the record owes.
 package sketch

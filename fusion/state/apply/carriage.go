@@ -31,6 +31,7 @@ func (h host) Carry(message fusion.ID, to fusion.Site, how ledger.Fate) {
 	}
 	h.saveCarriage(state.Carriage{Message: message, Site: to, State: next, At: h.At(), Sketched: x.Sketched,
 		Patched: x.Patched})
+	h.noteCarried(message, tree.SetOf(to), how)
 }
 
 func (c *Change) saveCarriage(x state.Carriage) {
@@ -65,6 +66,13 @@ func (c *Change) carryAll(message fusion.ID, sites tree.Set, how ledger.Fate) {
 		w.Live, w.Late = w.Live.Minus(sites), w.Late.Minus(sites)
 	}
 	c.SaveWideCarriage(message, w, sites)
+	c.noteCarried(message, sites, how)
+}
+
+func (c *Change) noteCarried(message fusion.ID, sites tree.Set, how ledger.Fate) {
+	if how == ledger.Waiting || how == ledger.Arrived {
+		c.Rules.On.MessageCarried.run(c, message, sites)
+	}
 }
 
 // SaveWideCarriage stores a WideCarriage, and emits one event for the changed sites, of which there must be some.

@@ -155,7 +155,7 @@ func (c *Change) noteSent(h *state.HeldCircular, to tree.Set) {
 	}
 	h.Own.Noted = c.At()
 	c.Save(table.CircularSent.At(int64(h.Own.Noted), h.ID),
-		sentCircular{Ref: cmp.Or(h.Own.About, messageRef(h.Own.Message)), To: old.To.Or(to), Definition: h.Own.Stays})
+		sentCircular{Ref: cmp.Or(h.Own.About, MessageRef(h.Own.Message)), To: old.To.Or(to), Definition: h.Own.Stays})
 }
 
 // repeatCirculars makes later commands send some sites again what they were sent since a time.

@@ -30,7 +30,7 @@ func (c *Change) AwaitFile(x state.Content, id fusion.ID) (here bool) {
 		}
 		x = old
 	}
-	c.saveContent(x)
+	c.SaveContent(x)
 	return false
 }
 
@@ -42,11 +42,14 @@ func (c *Change) AwaitFiles(m state.Message, origin fusion.Site) {
 	}
 }
 
-func (c *Change) saveContent(x state.Content) {
+// SaveContent stores a file that we wait for, and emits its event.
+func (c *Change) SaveContent(x state.Content) {
 	of := state.AwaitedBy(c, x.Hash)
 	x.Of = nil // only the event lists the objects; the store has them in table.AwaitOf
 	c.Save(state.AwaitKey(x.Hash), x)
-	x.Of = of
+	if x.Of = of; x.Sketch != nil { // events outlive an erasure
+		x.Sketch = &state.ContentSketch{State: x.Sketch.State, Cut: x.Sketch.Cut}
+	}
 	c.Emit("content", x.Hash, x)
 }
 
@@ -102,7 +105,7 @@ func (c *Change) noteProgress(x state.ContentProgress) error {
 			continue
 		}
 		old.Have, old.Gone = item.Have, false
-		c.saveContent(old)
+		c.SaveContent(old)
 	}
 	return nil
 }
@@ -115,7 +118,7 @@ func (c *Change) contentGone(k state.ContentKey) error {
 		return nil
 	}
 	x.Gone = true
-	c.saveContent(x)
+	c.SaveContent(x)
 	for _, ref := range kv.Keys(c, table.AwaitOf.Named(k.Hash), kv.NoLimit) {
 		c.Rules.On.RecordingLost.Run(c, ref.LastID())
 	}

@@ -16,6 +16,8 @@ type Hooks struct {
 	MessagePosted   hook[state.Message]  // our message is stored, but not yet sent
 	MessageSent     check[state.Message]
 	MessageCame     pairCheck[state.Message, fusion.Site] // another site's message is stored
+	MessageCarried  pair[fusion.ID, tree.Set]             // our message has set out for some sites, or has arrived there
+	MessageDropped  hook[state.Message]
 	// AuthorOfAnswer names the user for whom another site writes a message in the name of one of our units.
 	AuthorOfAnswer func(*Change, state.MessageOp, *op.Op) (string, error)
 

@@ -35,7 +35,7 @@ func MessageSubject() Subject {
 		Ops: Ops{
 			op.MessageSent: OnOp[state.MessageOp]{
 				Claim:    messageOpClaim,
-				FromSite: (*Change).takeMessage, FromTerminal: (*Change).postForTerminal, Brings: RefByID(messageRef),
+				FromSite: (*Change).takeMessage, FromTerminal: (*Change).postForTerminal, Brings: RefByID(MessageRef),
 				Files: func(x state.MessageOp) []state.Attachment { return x.Attachments },
 			},
 			op.MailSent: OnOp[state.MailOp]{
@@ -479,6 +479,7 @@ func (c *Change) dropMessage(m state.Message) {
 	c.forgetUnopened(m)
 	c.forgetFormerMembers(m)
 	c.forgetMessageCame(m.ID)
+	c.Rules.On.MessageDropped.Run(c, m)
 	c.LeaveTombstone(m.ID)
 	c.EmitDeleted("message", m.ID.String())
 }

@@ -170,7 +170,7 @@ func (c *Change) takeOrder(x orderOp, o *op.Op, _ uint64) error {
 	}
 	m, there := kv.Get[state.Message](c, table.Message.OfID(state.OrderMessageID(x.ID)))
 	if !there {
-		return state.ErrWaits{Ref: messageRef(state.OrderMessageID(x.ID))}
+		return state.ErrWaits{Ref: MessageRef(state.OrderMessageID(x.ID))}
 	}
 	r, known := state.FindRollCall(c, x.ID)
 	switch giver := m.From.Site(); {

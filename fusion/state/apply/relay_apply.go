@@ -309,7 +309,7 @@ func (c *Change) takeReceipt(x receiptOp, o *op.Op, _ uint64) error {
 		return nil
 	}
 	if !there {
-		return state.ErrWaits{Ref: messageRef(x.Message)}
+		return state.ErrWaits{Ref: MessageRef(x.Message)}
 	}
 	if c.takeHostsReading(m, x, o.Origin) {
 		return nil

@@ -174,7 +174,7 @@ func (c *Change) noteHeard(s fusion.Site) {
 // A reference is the text by which the ledger knows an object. An op that lacks the object waits under its reference.
 func UnitRef(n fusion.Number) string  { return "unit " + n.String() }
 func GroupRef(n fusion.Number) string { return "group " + n.String() }
-func messageRef(id fusion.ID) string  { return "message " + id.String() }
+func MessageRef(id fusion.ID) string  { return "message " + id.String() }
 
 // resender sends the current state of an object to a site that has lost it. name is the rest of the letter's About.
 type resender func(c *Change, dest fusion.Site, name string)

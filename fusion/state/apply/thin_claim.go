@@ -139,7 +139,7 @@ func messageOpClaim(x state.MessageOp, o Crossing) op.Claim {
 	distress := m.HasHelpWords()
 	chat := !distress && !c.Vital && m.CallsForHelp() // it is for the duty room, or asks for supplies
 	if distress || chat {
-		c.Class, c.Subject, c.Chat = op.Help, messageRef(o.ID), chat
+		c.Class, c.Subject, c.Chat = op.Help, MessageRef(o.ID), chat
 	} else if ours, _ := kv.Get[state.Message](o, table.Message.OfID(o.ID)); ours.Exercise == "" {
 		c.Leads = !ours.Order.IsZero() || !ours.CallsOff.IsZero()
 	}
@@ -251,6 +251,9 @@ func (x BurstOp) Claim(o Crossing) op.Claim {
 	c.Sender, c.Needs = x.Talker, DefinitionsOf(x.Talker, x.Groups...)[1:] // only the groups, without the talker
 	return c
 }
+
+// SketchClaim lets a photo or speech in small form take turns with locations, in the slots that words leave free.
+func SketchClaim[T any](T, Crossing) op.Claim { return op.Claim{Class: op.State, Sketch: true} }
 
 func HeardOpClaim(_ state.HeardOp, o Crossing) op.Claim { return o.IfFromNeighbour(op.State) }
 

@@ -277,6 +277,9 @@ const (
 	TrackPolicySet  Type = 770 // state.TrackPolicy
 	FixesTake       Type = 560 // state.FixNews: locations from other sites, and who looks at them
 
+	FileSketch    Type = 945 // state.FileSketch
+	FileSketchAsk Type = 946 // state.ContentKey
+
 	EnvelopePass Type = 895 // state.EnvelopePassing
 
 	AlertCarry  Type = 845 // state.Carrying: raise an alert for something that no dispatcher came for

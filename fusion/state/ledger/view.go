@@ -188,6 +188,16 @@ func Waits(r kv.Source, to fusion.Site, about string) bool {
 	return kv.Has(r, tOutSubject.OfSite(to).Text(about))
 }
 
+// WaitingOp returns the ID of the op about a subject that waits for a site.
+func WaitingOp(r kv.Source, to fusion.Site, about string) (id fusion.ID, waits bool) {
+	p, waits := kv.Get[slot](r, tOutSubject.OfSite(to).Text(about))
+	if !waits {
+		return id, false
+	}
+	e, waits := kv.Get[entry](r, p.entryKey())
+	return e.ID, waits
+}
+
 // Due reports whether retention would find anything to do: ops whose lifetime has ended by now, notes of ops that the
 // given sites acknowledged before until, or anything that waits for a site in cut, with which all exchange has ended.
 func Due(r kv.Source, now, until int64, jumps clock.Jumps, sites, cut []fusion.Site) bool {

@@ -93,4 +93,5 @@ var Current = apply.NewMachine(
 	sites.NetKeySubject(),
 	migrate.Subject(),
 	matters.Subject(),
+	sites.FileSketchSubject(),
 )

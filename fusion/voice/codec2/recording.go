@@ -3,9 +3,11 @@ package codec2
 import (
 	"bytes"
 	"context"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"os/exec"
+	"slices"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/voice/codec"
@@ -40,6 +42,28 @@ func Is(file []byte) bool { return bytes.HasPrefix(file, []byte(fileHeader)) }
 // Length returns the playing time of a recording of this size.
 func Length(octets int) time.Duration {
 	return time.Duration(max(octets-len(fileHeader), 0)/storedFrameOctets) * frameTime
+}
+
+// frameDigits is the size of a frame without its padding, in hexadecimal digits.
+const frameDigits = 13
+
+// Pack returns a recording without its header and its frames' padding, which take a fourteenth of it.
+func Pack(file []byte) []byte {
+	var digits []byte
+	for frame := range slices.Chunk(file[HeadLength:], storedFrameOctets) {
+		digits = append(digits, hex.EncodeToString(frame)[:frameDigits]...)
+	}
+	packed, _ := hex.AppendDecode(nil, append(digits, '0')) // it decodes all but an odd last digit
+	return packed
+}
+
+// Unpack undoes Pack.
+func Unpack(packed []byte) []byte {
+	file := []byte(fileHeader)
+	for digits := hex.EncodeToString(packed); len(digits) >= frameDigits; digits = digits[frameDigits:] {
+		file, _ = hex.AppendDecode(file, []byte(digits[:frameDigits]+"0")) // it was just encoded
+	}
+	return file
 }
 
 // Encode makes a recording from PCM at codec.PCMRate. It uses the first minute only.

@@ -113,7 +113,7 @@ func (l *Ledger) Send(ctx context.Context, m wire.MessageRequest, places ...Plac
 func (l *Ledger) SendFile(ctx context.Context, m wire.MessageRequest, name string, content []byte, at Place) (state.Message, error) {
 	var file *state.Attachment
 	err := l.repeat(ctx, func(attemptCtx context.Context, _ int) (err error) {
-		file, err = upload(attemptCtx, at(), name, content)
+		file, err = Upload(attemptCtx, at(), name, "application/octet-stream", content)
 		return err
 	})
 	if err != nil {
@@ -126,10 +126,10 @@ func (l *Ledger) SendFile(ctx context.Context, m wire.MessageRequest, name strin
 	return l.Send(ctx, m, at)
 }
 
-// upload stores a file in two pieces. It continues at the offset that the server reports.
-func upload(ctx context.Context, a *peer.API, name string, content []byte) (*state.Attachment, error) {
+// Upload stores a file in two pieces. It continues at the offset that the server reports.
+func Upload(ctx context.Context, a *peer.API, name, mediaType string, content []byte) (*state.Attachment, error) {
 	var u wire.Upload
-	request := map[string]any{"name": name, "type": "application/octet-stream", "size": len(content), "hash": hash(content)}
+	request := map[string]any{"name": name, "type": mediaType, "size": len(content), "hash": hash(content)}
 	if err := a.Call(ctx, http.MethodPost, "/uploads", request, &u); err != nil {
 		return nil, err
 	}

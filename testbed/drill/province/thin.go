@@ -23,17 +23,19 @@ type thinTree struct {
 	*realTree
 	sky    *peer.BeidouSky
 	period time.Duration
-	phones []*peer.API // at the dark township
-	texts  []fusion.ID // that all sites must have in the end
+	card   peer.BeidouCard // of each site, but for its number
+	phones []*peer.API     // at the dark township
+	texts  []fusion.ID     // that all sites must have in the end
 }
 
-const thinScenes = "card,net,dead-card,dead-stick,night"
+const thinScenes = "card,media,net,dead-card,dead-stick,night"
 
 // RunThin prepares "run thin".
 func RunThin(h *harness.Drill, fs *flag.FlagSet) harness.Run {
 	period := fs.Duration("period", 2*time.Second, "time between two short messages of a card; a usual one has 1m")
 	scenes := fs.String("scenes", thinScenes, "those to play")
 	nights := fs.Int("nights", 20, "seeds of the scene night; the first is -seed")
+	photos := fs.String("photos", "", "folder of JPEG files for the scene media; default: a drawn picture")
 	return func(ctx context.Context) error {
 		d := &drill{Drill: h, nights: max(*nights, 1), confirming: 10 * time.Minute}
 		if *period < time.Second {
@@ -43,7 +45,9 @@ func RunThin(h *harness.Drill, fs *flag.FlagSet) harness.Run {
 			return err
 		}
 		fresh := func() *thinTree { return newThinTree(d, *period) }
-		return errors.Join(d.play(ctx, "card", fresh().cardScene), d.play(ctx, "net", thinNet{thinTree: fresh()}.play),
+		media := thinMedia{newThinTree(d, max(*period, minMediaPeriod)), *photos}
+		return errors.Join(d.play(ctx, "card", fresh().cardScene), d.play(ctx, "media", media.play),
+			d.play(ctx, "net", thinNet{thinTree: fresh()}.play),
 			d.play(ctx, "dead-card", fresh().deadCountyByCard), d.play(ctx, "dead-stick", fresh().deadCountyByStick),
 			d.play(ctx, "night", d.thinNights))
 	}
@@ -51,7 +55,8 @@ func RunThin(h *harness.Drill, fs *flag.FlagSet) harness.Run {
 
 func newThinTree(d *drill, period time.Duration) *thinTree {
 	sky := peer.NewBeidouSky(peer.BeidouSkyConfig{DelayMin: period / 20, DelayMax: period / 10, Seed: d.Seed})
-	return &thinTree{realTree: &realTree{d: d}, period: period, sky: sky}
+	return &thinTree{realTree: &realTree{d: d}, period: period, sky: sky,
+		card: peer.BeidouCard{Generation: 2, Period: period, Level: 3, Bits: 628}}
 }
 
 func (t *thinTree) cardScene(ctx context.Context) error {
@@ -75,7 +80,8 @@ const debugLog = "log: {level: debug}\n"
 func (t *thinTree) cards(ctx context.Context, a, b fusion.Site) (map[fusion.Site]string, error) {
 	devices := make(map[fusion.Site]string)
 	for at, to := range map[fusion.Site]fusion.Site{a: b, b: a} {
-		card := peer.BeidouCard{Number: beidouNumber(at), Generation: 2, Period: t.period, Level: 3, Bits: 628}
+		card := t.card
+		card.Number = beidouNumber(at)
 		port, err := t.sky.Terminal(card).ServePTY(ctx)
 		if err != nil {
 			return nil, err

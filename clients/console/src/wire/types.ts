@@ -717,6 +717,13 @@ export interface Content {
   have: number
   gone?: boolean
   of: ID[]
+  sketch?: ContentSketch
+}
+
+/** state.ContentSketch */
+export interface ContentSketch {
+  state: 'asked' | 'here' | 'none'
+  cut?: boolean
 }
 
 /** delivery.Counts */
@@ -1220,6 +1227,16 @@ export interface FieldReportRequest {
   stage?: ReportStage
   form: ReportForm
   age_ms?: number
+}
+
+/** wire.FileWay */
+export interface FileWay {
+  hash: string
+  kind: 'photo' | 'voice' | 'other'
+  site: number
+  name: string
+  state: 'waiting' | 'arrived' | 'needs_fast' | 'no_program' | 'unreadable'
+  way?: ThinWay
 }
 
 /** state.FindingKind */
@@ -4756,7 +4773,7 @@ export type TextVerdict = 'understood' | 'unclear' | 'request' | 'distress'
 export interface ThinItem {
   id: ID
   site: number
-  kind: 'message' | 'alert' | 'warning' | 'report' | 'other'
+  kind: 'message' | 'alert' | 'warning' | 'report' | 'photo' | 'voice' | 'other'
   object: ID
   from?: Num
   text?: string

@@ -73,6 +73,24 @@ func NetKeySubject() apply.Subject {
 	}
 }
 
+// FileSketchSubject declares the small forms in which photos and voice notes cross thin links.
+func FileSketchSubject() apply.Subject {
+	return apply.Subject{
+		Commands: apply.Commands{
+			command.FileSketch:    apply.OnCommand[state.FileSketch]{Run: sendFileSketch, IsNew: true, Class: apply.FollowUp},
+			command.FileSketchAsk: apply.OnCommand[state.ContentKey]{Run: askForFileSketch, IsNew: true, Class: apply.Passing},
+		},
+		Ops: apply.Ops{
+			op.FileSketched:    apply.OnOp[state.FileSketch]{Claim: apply.SketchClaim[state.FileSketch], FromSite: takeFileSketch},
+			op.FileSketchAsked: apply.OnOp[state.FilePart]{Thin: op.Words, FromSite: takeSketchWish},
+		},
+		Hooks: func(on *apply.Hooks) {
+			on.MessageCarried.Do(oweSketches)
+			on.MessageDropped.Do(forgetFileSketches)
+		},
+	}
+}
+
 // LostSubject declares the status "lost" (失联) of another site: a person has tried every means, and nobody there
 // answered. The status ends as soon as the site is heard again.
 func LostSubject() apply.Subject {

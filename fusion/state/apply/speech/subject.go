@@ -31,7 +31,7 @@ func BurstSubject() apply.Subject {
 					return []state.Attachment{{Hash: x.File, Size: x.Size}}
 				},
 			},
-			op.BurstSketched: apply.OnOp[state.SketchOp]{Thin: op.Words, FromSite: takeSketch},
+			op.BurstSketched: apply.OnOp[state.SketchOp]{Claim: apply.SketchClaim[state.SketchOp], FromSite: takeSketch},
 			op.BurstHeard:    apply.OnOp[state.HeardOp]{Claim: apply.HeardOpClaim, FromSite: takeHeard},
 		},
 		Again: apply.Resenders{
