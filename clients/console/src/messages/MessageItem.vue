@@ -14,10 +14,12 @@ import type { Attachment, Receipt } from '../wire/types'
 import { receiptStates, type ShownMessage } from './message'
 import { base, follow as followLink } from '../wire/http'
 import { nodes } from '../wire/nodes'
+import FileWays from '../thin/FileWays.vue'
 import { useSession } from '../session/store'
 import { linksIn } from '../video/links'
 import SourceLinks from '../video/SourceLinks.vue'
 import CarriageLine from './CarriageLine.vue'
+import ComingFile from './ComingFile.vue'
 import LongText from './LongText.vue'
 import SignList from './SignList.vue'
 import VoiceNote from './VoiceNote.vue'
@@ -61,10 +63,10 @@ const position = computed(() => record.positions.get(m.value.from_position ?? 0)
 const isCalledOff = computed(() => !!record.rollcalls.get(m.value.order ?? '')?.called_off)
 const mustSign = computed(() => messages.mustSign(m.value))
 const url = (a: Attachment) => base + pathOf(a)
-const previewURLs = usePreviews(() =>
-  (m.value.attachments ?? []).filter((a) => isPhoto(a) || isSound(a) || playsInPlace(a)))
 /** The progress of an attachment that hasn't arrived from another site yet. */
 const transferOf = (a: Attachment) => record.contents.get(a.hash)
+const previewURLs = usePreviews(() =>
+  (m.value.attachments ?? []).filter((a) => !transferOf(a) && (isPhoto(a) || isSound(a) || playsInPlace(a))))
 /**
  * Clips play in place, unless the page has moved to another node: there the whole file would be fetched
  * first.
@@ -104,13 +106,7 @@ async function toggleDetails() {
     <LongText v-if="m.text" :text="textOf(m)" />
     <SourceLinks v-if="linksIn(m.text).length" :text="m.text" :message="m.id" />
     <div v-for="a in m.attachments ?? []" :key="a.hash" class="file">
-      <template v-if="transferOf(a)">
-        <Icon name="clip" /> {{ a.name }} <span class="chip" :class="transferOf(a)?.gone ? 'bad' : 'warn'" :data-testid="`coming-${a.hash}`">
-          {{ transferOf(a)?.gone
-            ? $t('messages.file_gone')
-            : $t('messages.file_coming', { have: octets(transferOf(a)?.have ?? 0), size: octets(a.size) }) }}
-        </span>
-      </template>
+      <ComingFile v-if="transferOf(a)" :file="a" :content="transferOf(a)!" />
       <template v-else>
         <a v-if="isPhoto(a)" :href="url(a)" target="_blank" rel="noopener" @click="followLink($event, pathOf(a), a.name)">
           <img :src="previewURLs[a.hash]" :alt="a.name" loading="lazy" />
@@ -124,6 +120,7 @@ async function toggleDetails() {
     </div>
     <LiveDelivery v-if="!m.held && (showsDelivery || open)" :id="m.id" />
     <CarriageLine :message="m.id" :open="open" />
+    <FileWays v-if="showsDelivery && m.attachments?.length && !m.held" :message="m.id" :sent="m.at" />
     <SignList v-if="showsDelivery && m.sign && !m.held" :message="m" :open="open" />
     <footer class="row">
       <button v-if="mustSign" class="primary" :data-testid="`message-${m.id}-sign`" @click="attempt(() => messages.receipt(m, 'signed'))">

@@ -12,6 +12,16 @@ export const zh = {
   precedence: (by: string, to: string) => `${by}只传更紧急的内容，网络恢复后才发往${to}`,
   dispatcher: (_by: string, to: string) => `值班员已暂缓，网络恢复后发往${to}`,
   more: (n: number) => `另有 ${n} 个站点也只剩窄带链路`,
+  file: {
+    whole: { photo: '照片', voice: '语音', other: '附件' }, small: { photo: '照片小图', voice: '低音质语音', other: '附件' },
+    on_its_way: (what: string, way: string) => `${what}：${way}`,
+    waiting: (what: string, to: string) => `${what}等待发往${to}`,
+    arrived: (what: string, to: string) => `${to}已收到${what}，原件等网络恢复后再传`,
+    needs_fast: (what: string, to: string) => `${what}现在传不了，网络恢复后才发往${to}`,
+    no_program: (what: string, to: string) => `本站服务器缺少压缩程序，${what}要等网络恢复后才发往${to}`,
+    unreadable: (what: string, to: string) => `${what}无法压缩，网络恢复后才发往${to}`,
+  },
+  sketch: { photo: '小图，原图未到', voice: '低音质，原声未到', cut: '低音质，只有前 1 分钟' },
 }
 
 export const en: typeof zh = {
@@ -25,4 +35,15 @@ export const en: typeof zh = {
   precedence: (by, to) => `not urgent enough for ${by}: goes to ${to} when the network is back`,
   dispatcher: (_by, to) => `held back by a dispatcher: goes to ${to} when the network is back`,
   more: (n) => `${counted(n, 'more site')} on thin links only`,
+  file: {
+    whole: { photo: 'The photo', voice: 'The voice note', other: 'The attachment' },
+    small: { photo: 'A small picture', voice: 'A rough copy of the voice note', other: 'The attachment' },
+    on_its_way: (what, way) => `${what}: ${way}`,
+    waiting: (what, to) => `${what} waits to go to ${to}`,
+    arrived: (what, to) => `${what} has reached ${to}. The original follows when the network is back`,
+    needs_fast: (what, to) => `${what} can’t go now. It goes to ${to} when the network is back`,
+    no_program: (what, to) => `${what} goes to ${to} when the network is back: this server lacks the program to shrink it`,
+    unreadable: (what, to) => `${what} can’t be shrunk. It goes to ${to} when the network is back`,
+  },
+  sketch: { photo: 'small picture', voice: 'low quality', cut: 'low quality, first minute only' },
 }

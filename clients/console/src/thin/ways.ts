@@ -1,13 +1,31 @@
 import type { Ref } from 'vue'
 import { shallowRef, watch } from 'vue'
 import { useLink } from '../session/link'
+import { now } from '../ui/time'
 import { get, post } from '../wire/http'
-import type { ID, List, ThinWay, WayRequest } from '../wire/types'
+import type { FileWay, ID, List, ThinWay, WayRequest } from '../wire/types'
 
 /** The pause in typing after which a draft's way is asked for. */
 const PAUSE_MS = 600
 const THIN_POLL_MS = 5000
 const FAST_POLL_MS = 15_000
+
+/** How long after a message was sent its fast link may turn out to be broken. */
+const UNSURE_MS = 5 * 60e3
+
+/** Asks for a list again and again, until it is empty and `isSettled`. It returns the function that ends that. */
+function follow<T>(into: Ref<T[]>, request: () => Promise<List<T>>, isSettled = () => false): () => void {
+  let [timer, ended] = [setTimeout(() => void ask(), PAUSE_MS), false]
+  async function ask(): Promise<void> {
+    const reply = await request().catch(() => undefined) // an old estimate is worse than none
+    if (ended) return
+    into.value = reply?.items ?? []
+    if (reply && !into.value.length && isSettled()) return
+    const soon = into.value.length > 0 && document.visibilityState !== 'hidden' && !isSettled()
+    timer = setTimeout(() => void ask(), soon ? THIN_POLL_MS : FAST_POLL_MS)
+  }
+  return () => { ended = true; clearTimeout(timer) }
+}
 
 /** Follows the thin ways of a draft, or of a message or an alert by its ID. There are none on fast links. */
 export function useWays(of: () => WayRequest | ID | undefined): Ref<ThinWay[]> {
@@ -17,17 +35,17 @@ export function useWays(of: () => WayRequest | ID | undefined): Ref<ThinWay[]> {
   watch(() => { const x = subject(); return typeof x === 'object' ? x.to.join() : x }, () => { ways.value = [] })
   watch(() => JSON.stringify(subject()), (_now, _before, onCleanup) => {
     const x = subject()
-    if (!x) return
-    let [timer, outdated] = [setTimeout(() => void ask(), PAUSE_MS), false]
-    onCleanup(() => { outdated = true; clearTimeout(timer) })
-    async function ask(): Promise<void> {
-      const request = typeof x === 'string' ? get<List<ThinWay>>(`/ways/${x}`) : post<List<ThinWay>>('/ways', x)
-      const reply = await request.catch(() => undefined) // an old estimate is worse than none
-      if (outdated) return
-      ways.value = reply?.items ?? []
-      const soon = ways.value.length > 0 && document.visibilityState !== 'hidden'
-      timer = setTimeout(() => void ask(), soon ? THIN_POLL_MS : FAST_POLL_MS)
-    }
+    if (x) onCleanup(follow(ways, () => (typeof x === 'string' ? get(`/ways/${x}`) : post('/ways', x))))
+  }, { immediate: true })
+  return ways
+}
+
+/** Follows the ways of a message's attachments. */
+export function useFileWays(message: () => ID, sent: () => number): Ref<FileWay[]> {
+  const [link, ways] = [useLink(), shallowRef<FileWay[]>([])]
+  watch(() => link.up && message(), (id, _before, onCleanup) => {
+    ways.value = []
+    if (id) onCleanup(follow(ways, () => get(`/ways/${id}/files`), () => now.value - sent() > UNSURE_MS))
   }, { immediate: true })
   return ways
 }

@@ -2,7 +2,7 @@ import { computed } from 'vue'
 import { useSettings } from '../ui/settings'
 import { stamp } from '../ui/time'
 import { kinds } from '../wire/kinds'
-import type { ThinWay } from '../wire/types'
+import type { FileWay, ThinWay } from '../wire/types'
 import { en, zh } from './way_texts'
 
 /** These texts don't go through vue-i18n, because the phone's page doesn't load the console's. */
@@ -22,6 +22,13 @@ export function wayText(w: ThinWay): string {
   if (w.held) return words[w.held](by, to)
   if (w.left) return words.sent(by, to, stamp(w.left).slice(0, -3)) + (w.place ? words.again : '')
   return w.place ? words.in_line(by, to, w.place) + waitText(w.wait_ms) : words.further(to)
+}
+
+export function fileWayText(w: FileWay): string {
+  const [words, to] = [wayWords.value.file, w.name || `#${w.site}`]
+  const [whole, small] = [words.whole[w.kind], words.small[w.kind]]
+  if (w.state === 'waiting') return w.way ? words.on_its_way(small, wayText(w.way)) : words.waiting(small, to)
+  return w.state === 'arrived' ? words.arrived(small, to) : words[w.state](whole, to)
 }
 
 /** Whether the sender should think of another means. */

@@ -10,10 +10,10 @@ import { useLink } from '../../src/session/link'
 import { useSession } from '../../src/session/store'
 import { useSites } from '../../src/sites/store'
 import { title } from '../../src/situation/words'
-import { useWays } from '../../src/thin/ways'
-import { wayText } from '../../src/thin/words'
+import { useFileWays, useWays } from '../../src/thin/ways'
+import { fileWayText, wayText } from '../../src/thin/words'
 import * as http from '../../src/wire/http'
-import type { Alert, Group, Message, SiteInfo, ThinWay } from '../../src/wire/types'
+import type { Alert, FileWay, Group, Message, SiteInfo, ThinWay } from '../../src/wire/types'
 
 const way: ThinWay = { site: 2, name: '松阳县', state: 'in_line', bearer: 'beidou' }
 let scope = effectScope()
@@ -76,4 +76,25 @@ it("shows who hears whom, and doesn't say that a silent station hears us", () =>
   const stations = [{ site: 2, call: 'B2', heard_us: 1e12, silent: true, hears: [3] }]
   createApp(StationTable, { stations }).use(i18n).mount(root)
   expect([...root.querySelectorAll('td')].map((c) => c.textContent)).toEqual(['甲镇 B2', '尚未听到', '▲ 没有应答', '乙镇'])
+})
+
+const photo: FileWay = { hash: 'sha256:1', kind: 'photo', site: 2, name: '松阳县', state: 'waiting' }
+
+it.each<[Partial<FileWay>, string]>([
+  [{}, '照片小图等待发往松阳县'],
+  [{ way: { ...way, place: 2, wait_ms: 245e3 } }, '照片小图：经北斗发往松阳县，排第 2 位，约 4 分钟'],
+  [{ state: 'arrived' }, '松阳县已收到照片小图，原件等网络恢复后再传'],
+  [{ state: 'needs_fast', kind: 'other' }, '附件现在传不了，网络恢复后才发往松阳县'],
+  [{ state: 'no_program', kind: 'voice' }, '本站服务器缺少压缩程序，语音要等网络恢复后才发往松阳县'],
+])('tells the way of an attachment: %o', (x, text) => {
+  expect(fileWayText({ ...photo, ...x })).toBe(text)
+})
+
+it('stops asking for the attachments of an old message once no thin link is in their way', async () => {
+  const get = vi.spyOn(http, 'get').mockResolvedValueOnce({ items: [photo] }).mockResolvedValue({ items: [] })
+  const ways = scope.run(() => useFileWays(() => 'm1', () => 0))!
+  await vi.advanceTimersByTimeAsync(1000)
+  expect(ways.value).toEqual([photo])
+  await vi.advanceTimersByTimeAsync(120e3)
+  expect([ways.value, get.mock.calls.length]).toEqual([[], 2])
 })

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { play, replay } from '../../journal/player'
+import FileWays from '../../thin/FileWays.vue'
 import Icon from '../../ui/Icon.vue'
 import { stamp } from '../../ui/time'
 import type { Summary } from '../../wire/types'
@@ -66,5 +67,6 @@ const isPlayed = computed(() => replay.id === props.entry.id)
       </p>
     </article>
     <SentMarks v-if="m && entry.mine" :summary="shownSummary" :followed="followed" />
+    <FileWays v-if="m?.attachments?.length && entry.mine && followed" class="marks" :message="m.id" :sent="m.at" />
   </div>
 </template>
