@@ -126,7 +126,10 @@ func (all *assemblies) add(piece []byte) []byte {
 	if a.pieces[index] == nil {
 		a.pieces[index], a.count = slices.Clone(data), a.count+1
 	}
-	if code, err := newCode(k); a.count < k || err != nil || code.Reconstruct(a.pieces) != nil {
+	if a.count < k {
+		return nil
+	}
+	if code, err := newCode(k); err != nil || code.Reconstruct(a.pieces) != nil {
 		return nil
 	}
 	body, _ := bytes.CutSuffix(bytes.TrimRight(slices.Concat(a.pieces[:k]...), "\x00"), []byte{endMark})
