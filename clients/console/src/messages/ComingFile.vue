@@ -34,7 +34,7 @@ const mayAsk = computed(() =>
     {{ ' ' }}
   </template>
   <Icon name="clip" /> {{ file.name }}
-  <span class="chip" :class="content.gone ? 'bad' : 'warn'" :data-testid="`coming-${file.hash}`">
+  <span v-if="state !== 'here' || content.have || content.gone" class="chip" :class="content.gone ? 'bad' : 'warn'" :data-testid="`coming-${file.hash}`">
     {{ content.gone ? $t('messages.file_gone') : $t('messages.file_coming', { have: octets(content.have), size: octets(file.size) }) }}
   </span>
   {{ ' ' }}
