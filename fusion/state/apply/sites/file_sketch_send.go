@@ -86,8 +86,9 @@ func sendFileSketch(c *apply.Change, x state.FileSketch) error {
 }
 
 func checkFileSketch(x state.FileSketch) error {
-	hasReason := x.Why == state.SketchNoProgram || x.Why == state.SketchUnreadable
-	if len(x.Data) > state.MaxSketch || (len(x.Data) == 0) != hasReason || (x.Why != "" && !hasReason) {
+	isSketch := x.Why == "" && len(x.Data) > 0 && len(x.Data) <= state.MaxSketch
+	isReason := len(x.Data) == 0 && (x.Why == state.SketchNoProgram || x.Why == state.SketchUnreadable)
+	if !isSketch && !isReason {
 		return refuse.Bad("bad_sketch", "a sketch has 1 to %d octets, or the reason why there is none", state.MaxSketch)
 	}
 	return nil
