@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/fusion/voice/soundfile"
 )
 
 // withBetter returns a voice whose default program says something of one second.
@@ -47,7 +48,7 @@ func TestTheDefaultVoiceReadsWhileTheBetterOneFails(t *testing.T) {
 			case mended:
 				return wav(2 * time.Second), nil
 			case cause == "silent":
-				return writeWAV(make([]int16, 100)), nil
+				return soundfile.WAV(make([]int16, 100)), nil
 			case cause == "余额不足":
 				return nil, errors.New(cause)
 			}

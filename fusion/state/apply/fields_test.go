@@ -37,6 +37,8 @@ var opFieldsSince = map[string]uint32{
 	"op 165":       state.ClusterVersion,
 	"op 160":       state.ClusterVersion,
 	"op 170":       state.ClusterVersion,
+	"op 175":       state.ClusterVersion,
+	"op 176":       state.ClusterVersion,
 	"op 89 1 1 15": state.ClusterVersion, // never sent: see forOtherSites
 }
 
