@@ -130,7 +130,8 @@ func (t *Terminal) initRecord(ctx context.Context) error {
 	}{
 		{command.SiteSet, state.Site{Number: t.unit.Terminal(), Name: c.Name, Realm: "guantong", Incarnation: t.cfg.Incarnation}},
 		{command.UnitSet, state.Unit{Number: t.unit, Name: c.Name, Kind: state.TerminalUnit}},
-		{command.PeerSet, state.Peer{Site: t.home.Site, Name: t.home.Name, CA: t.home.CA, Key: t.home.Key, Box: t.home.Box, Addresses: t.home.Addresses}},
+		{command.PeerSet, state.Peer{Site: t.home.Site, Name: t.home.Name, CA: t.home.CA, Key: t.home.Key, Box: t.home.Box,
+			Addresses: t.home.Addresses, ReadsRecords: c.ReadsRecords()}},
 	} {
 		cmd, err := t.record.Command(x.typ, fusion.ID{}, "system", x.payload)
 		if err != nil {

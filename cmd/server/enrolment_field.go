@@ -62,8 +62,11 @@ func (s *siteEnrolment) enrolTerminal(ctx context.Context, number string, addres
 		if credential, card, err = pki.NewCredential(n, unit.Name, enrolment, home, key, time.Now()); err != nil {
 			return err
 		}
+		if !state.Upgraded(s.node) { // the site may still go back
+			credential.Format = pki.ClearCredentialFormat
+		}
 		return s.data.WriteAsOperator(ctx, command.PeerSet, state.Peer{Site: card.Site, Name: card.Name, CA: card.CA,
-			Key: card.Key, Box: card.Box, Revision: old.Revision, Store: old.Store})
+			Key: card.Key, Box: card.Box, Revision: old.Revision, Store: old.Store, ReadsRecords: credential.ReadsRecords()})
 	})
 	if err != nil {
 		return "", err

@@ -2,7 +2,6 @@ package relay_test
 
 import (
 	"bytes"
-	"context"
 	"crypto/ed25519"
 	"sync"
 	"testing"
@@ -15,9 +14,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
-	"github.com/guantong-net/guantong/fusion/state/rulebook"
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
-	"github.com/guantong-net/guantong/testbed/rig/memstate"
 )
 
 const team fusion.Number = 10811
@@ -29,21 +26,9 @@ type cutTerminal struct {
 	calls map[string]help.Call // by their texts
 }
 
-func startCutTerminal(t *testing.T, texts *relay.Texts) *cutTerminal {
+func startCutTerminal(t *testing.T, texts *relay.Texts, readsRecords bool) *cutTerminal {
 	p := &cutTerminal{calls: map[string]help.Call{}}
-	ctx, stop := context.WithCancel(t.Context())
-	var running sync.WaitGroup
-	t.Cleanup(func() { stop(); running.Wait() })
-	sites := []fusion.Site{1, team.Terminal()}
-	for i, self := range sites {
-		r := &record{site: self, mem: memstate.Memory(), machine: rulebook.Current, changed: make(chan struct{})}
-		r.do(t, command.SiteSet, state.Site{Number: self, Name: "站", Realm: "guantong", Incarnation: 1 << 32})
-		r.do(t, command.UnitSet, state.Unit{Number: team, Name: "山口", Kind: state.TerminalUnit})
-		r.do(t, command.PeerSet, peerOf(t, sites[1-i]))
-		p.records[i], p.relays[i] = r, relay.New(relay.Config{Self: self, Key: siteKey(self), Record: r,
-			Box: boxKey(t, self), Texts: texts, Help: p.hear})
-		running.Go(func() { _ = p.relays[i].Run(ctx, func(context.Context) {}) })
-	}
+	startTerminal(t, &p.pair, relay.Config{Texts: texts, Help: p.hear}, readsRecords)
 	p.records[0].do(t, command.PeerCut, state.PeerKey{Site: team.Terminal()})
 	for _, text := range []string{"都撤了吗", "有人落水"} {
 		p.records[1].do(t, command.MessagePost, state.Message{From: team, To: []fusion.Number{10000}, Text: text,
@@ -83,10 +68,10 @@ func (p *cutTerminal) wantOnlyItsCalls(t *testing.T) {
 
 func TestARevokedTerminalsCallsCrossAThinLinkAndNoLetterGoesBack(t *testing.T) {
 	texts := new(relay.Texts)
-	for _, profile := range []bearer.Profile{beidou, shortwave} {
+	for i, profile := range []bearer.Profile{beidou, shortwave, beidou, shortwave} {
 		t.Run(profile.Name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
-				p := startCutTerminal(t, texts)
+				p := startCutTerminal(t, texts, i < 2)
 				atSite, atTerminal := newThinPipe(1, team.Terminal(), profile, new(trafficMeter).cross)
 				p.relays[0].UpThin(atSite)
 				p.relays[1].UpThin(atTerminal)
@@ -110,7 +95,7 @@ func TestARevokedTerminalsCallsCrossAThinLinkAndNoLetterGoesBack(t *testing.T) {
 
 func TestOnlyWhatARevokedTerminalHasSignedIsHeard(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		p := startCutTerminal(t, nil)
+		p := startCutTerminal(t, nil, true)
 		calls, err := p.relays[1].OwedCalls(1)
 		if err != nil || len(calls) != 2 {
 			t.Fatalf("%d calls, %v", len(calls), err)
@@ -134,7 +119,7 @@ func TestOnlyWhatARevokedTerminalHasSignedIsHeard(t *testing.T) {
 
 func TestAStickOfATerminalWhoseKeyIsUnknownIsHeardAsNobodys(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		p := startCutTerminal(t, nil)
+		p := startCutTerminal(t, nil, true)
 		var stick [][]byte
 		if err := p.relays[1].Export(t.Context(), 1, func(b []byte) error { stick = append(stick, b); return nil }); err != nil {
 			t.Fatal(err)

@@ -35,6 +35,9 @@ type Peer struct {
 	Uninvited bool `json:"-" cbor:"uninvited,omitempty"`
 	// AsNeighbour keeps a newly enrolled site from becoming our child until it is adopted. It isn't stored here.
 	AsNeighbour bool `json:"-" cbor:"as_neighbour,omitempty"`
+	// ReadsRecords is set between a field terminal and its home, which tell each other no release, if its credential
+	// says so.
+	ReadsRecords bool `json:"-" cbor:"reads_records,omitempty"`
 }
 
 // Enrolled reports whether the site is known, and hasn't been cut out.

@@ -121,7 +121,8 @@ func (v *View) ReadsDenseFrames(s fusion.Site) (bool, error) {
 func (v *View) ReadsRecords(s fusion.Site) (bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) bool {
 		told := releaseOf(r, s).Version // no guess: a neighbour that can't read them would get nothing at all
-		return told > PreviousVersion
+		p, _ := kv.Get[Peer](r, table.Peer.OfSite(s))
+		return told > PreviousVersion || p.ReadsRecords
 	})
 }
 

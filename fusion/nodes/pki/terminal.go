@@ -28,8 +28,12 @@ type Credential struct {
 }
 
 const (
-	credentialFormat = "guantong-terminal-1"
-	maxCredential    = 16 << 10
+	// CredentialFormat promises that both the terminal and its home read the encrypted records of thin links.
+	CredentialFormat = "guantong-terminal-2"
+	// ClearCredentialFormat is that of release 0.4, whose terminals read no other.
+	ClearCredentialFormat = "guantong-terminal-1"
+
+	maxCredential = 16 << 10
 )
 
 // TerminalNode is the ID of a terminal's only node.
@@ -40,7 +44,7 @@ var ErrBadCredential = errors.New("trust: no credential of a field terminal, or 
 
 // NewCredential makes a terminal's keys, and the card with which its home site enrols it.
 func NewCredential(unit fusion.Number, name string, counter uint32, home Card, homeKey ed25519.PrivateKey, now time.Time) (Credential, Card, error) {
-	c := Credential{Format: credentialFormat, Unit: unit, Name: name, Counter: counter, Made: now.UnixMilli()}
+	c := Credential{Format: CredentialFormat, Unit: unit, Name: name, Counter: counter, Made: now.UnixMilli()}
 	a, err := NewAuthority(fmt.Sprintf("Guantong terminal %s", unit), rand.Reader, now)
 	if err != nil {
 		return c, Card{}, err
@@ -55,6 +59,9 @@ func NewCredential(unit fusion.Number, name string, counter uint32, home Card, h
 	card, err := c.card(a)
 	return c, card, err
 }
+
+// ReadsRecords reports whether the terminal and its home encrypt what crosses a thin link.
+func (c Credential) ReadsRecords() bool { return c.Format == CredentialFormat }
 
 func (c Credential) card(a *Authority) (Card, error) {
 	key, err := a.LetterKey()
@@ -90,7 +97,7 @@ func ReadCredential(data []byte) (c Credential, err error) {
 	}
 	d := json.NewDecoder(bytes.NewReader(data))
 	d.DisallowUnknownFields()
-	if err := d.Decode(&c); err != nil || c.Format != credentialFormat {
+	if err := d.Decode(&c); err != nil || (c.Format != CredentialFormat && c.Format != ClearCredentialFormat) {
 		return Credential{}, ErrBadCredential
 	}
 	// A terminal acts as a site, whose number follows from its unit's and must be in the terminals' range.

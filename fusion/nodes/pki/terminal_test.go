@@ -67,6 +67,17 @@ func TestATerminalIsKnownByItsCredential(t *testing.T) {
 	}
 }
 
+func TestACredentialOfThePreviousReleaseIsReadAndPromisesNoRecords(t *testing.T) {
+	c, _ := credential(t)
+	for format, want := range map[string]bool{c.Format: true, "guantong-terminal-1": false} {
+		c.Format = format
+		data, _ := json.Marshal(c)
+		if got, err := pki.ReadCredential(data); err != nil || got.ReadsRecords() != want {
+			t.Errorf("%s: %v", format, err)
+		}
+	}
+}
+
 func TestACredentialThatIsNotWholeIsRefused(t *testing.T) {
 	c, _ := credential(t)
 	for name, change := range map[string]func(*pki.Credential){

@@ -133,7 +133,7 @@ func (m *Machine) countTry(l *link, e *queuedLetter) {
 		stations := time.Duration(m.linksOfDevice(l))
 		e.retryAt = m.now.Add(max(e.retryAt.Sub(m.now), min(stations*netPatience, urgentRetry)))
 	}
-	// A card without a stream serves a field terminal or release 0.4. It copies only what is about a call for help.
+	// A card without a stream serves a guest terminal or release 0.4. It copies only what is about a call for help.
 	isFirst := e.tries == 0 && !e.early && !e.detoured
 	if e.early = isFirst && !l.streams && l.profile.Period > 0 && e.rank.anyBearer && e.Size < longLetter; e.early {
 		e.retryAt = m.now.Add(l.profile.promptAnswer())

@@ -16,7 +16,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// Release 0.4 and field terminals read no records. They get one frame of package compact for each letter, which is
+// Release 0.4 and guest terminals read no records. They get one frame of package compact for each letter, which is
 // authenticated but not encrypted. This file has all that makes and reads those frames.
 
 // Flags of the header that precedes a frame when the receiver can't know its author, destination or

@@ -22,7 +22,7 @@ func PeerSubject() Subject {
 		Commands: Commands{
 			command.PeerSet: OnCommand[state.Peer]{
 				Run: (*Change).setPeer, Audit: "peer.set",
-				UsesNew: func(p state.Peer) bool { return p.AsNeighbour },
+				UsesNew: func(p state.Peer) bool { return p.AsNeighbour || p.ReadsRecords },
 			},
 			command.PeerCut: OnCommand[state.PeerKey]{Run: (*Change).cutPeer, Audit: "peer.cut", Reserve: UseWholeReserve},
 			command.SiteInvite: OnCommand[state.SiteInvitation]{
@@ -31,7 +31,7 @@ func PeerSubject() Subject {
 			},
 			command.SiteEnrol: OnCommand[state.SiteEnrolling]{
 				Run: (*Change).enrolInvited, Audit: "peer.enrol",
-				UsesNew: func(x state.SiteEnrolling) bool { return x.Peer.AsNeighbour },
+				UsesNew: func(x state.SiteEnrolling) bool { return x.Peer.AsNeighbour || x.Peer.ReadsRecords },
 			},
 			command.SiteAdopt:    OnCommand[state.PeerKey]{Run: (*Change).adoptSite, IsNew: true, Audit: "peer.adopt"},
 			command.SitePlaceSet: OnCommand[state.SitePlace]{Run: (*Change).setPlace, Audit: "site.place"},

@@ -22,6 +22,7 @@ import (
 type coder struct {
 	*bits.Packer
 	Context
+	texts compact.Coder
 
 	at       int64         // the time of the first op; 0: there was none yet
 	named    uint64        // the incarnation that was named last
@@ -200,7 +201,7 @@ func (c *coder) denseContext() dense.Context {
 var errFields = errors.New("a field is missing or doesn't fit")
 
 // writeValues returns the whole code.
-func (c *coder) writeValues(texts compact.Coder) ([]byte, error) {
+func (c *coder) writeValues() ([]byte, error) {
 	if c.Bad {
 		return nil, errFields
 	}
@@ -215,18 +216,18 @@ func (c *coder) writeValues(texts compact.Coder) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	coded, err := dense.Write(c.Packer, c.denseContext(), texts, data)
+	coded, err := dense.Write(c.Packer, c.denseContext(), c.texts, data)
 	return append(c.Data, coded...), err
 }
 
-func (c *coder) readValues(texts compact.Coder) error {
+func (c *coder) readValues() error {
 	if c.Bad || (len(c.values) == 0 && (len(c.Rest()) > 0 || c.Bad)) {
 		return errFields
 	}
 	if len(c.values) == 0 {
 		return nil
 	}
-	data, err := dense.Read(c.Packer, c.denseContext(), texts)
+	data, err := dense.Read(c.Packer, c.denseContext(), c.texts)
 	each := []cbor.RawMessage{data}
 	if err == nil && len(c.values) > 1 {
 		err = command.Unmarshal(data, &each)

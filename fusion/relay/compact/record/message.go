@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/compact/report"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
@@ -21,19 +22,66 @@ func (c *coder) message(o *op.Op) bool {
 	if !c.flag(bytes.Equal(payload, o.Payload)) {
 		return false
 	}
-	c.address(&plain.From, o.Origin)
-	if c.flag(plain.Position != 0) {
-		c.address(&plain.Position, o.Origin)
+	c.parties(o.Origin, &plain.From, &plain.Position, &plain.To[0])
+	c.Flag(&plain.Sign)
+	c.words(&plain.Text, o.Origin)
+	c.payloadLater(o, plain)
+	return true
+}
+
+// mail is message for a text that a site passes to its field terminal.
+func (c *coder) mail(o *op.Op) bool {
+	x, _ := state.OpPayload[state.MailOp](o)
+	plain := &state.MailOp{Message: x.Message, From: x.From, Position: x.Position, To: make([]fusion.Number, 1), Text: x.Text,
+		Sign: x.Sign}
+	copy(plain.To, x.To)
+	payload, _ := command.Marshal(plain)
+	if !c.flag(bytes.Equal(payload, o.Payload)) {
+		return false
 	}
-	c.address(&plain.To[0], o.Origin)
+	plain.Message = c.wholeID(plain.Message)
+	c.parties(o.Origin, &plain.From, &plain.Position, &plain.To[0])
 	c.Flag(&plain.Sign)
 	c.value(&plain.Text)
+	c.payloadLater(o, plain)
+	return true
+}
+
+func (c *coder) parties(author fusion.Site, from, position, to *fusion.Number) {
+	c.address(from, author)
+	if c.flag(*position != 0) {
+		c.address(position, author)
+	}
+	c.address(to, author)
+}
+
+// words codes a text. A field terminal's is often a report's form, which has a far shorter code of its own.
+func (c *coder) words(text *string, author fusion.Site) {
+	form, isForm := report.Parse(*text)
+	if !author.Terminal() || !c.flag(isForm) {
+		c.value(text)
+		return
+	}
+	var code []byte
+	if !c.Reading {
+		code, _ = form.Append(nil, c.texts) // Encode's trial notices a failure
+	}
+	c.value(&code)
+	c.later(func() {
+		form, err := report.Read(code, c.texts)
+		if c.Bad = err != nil; !c.Bad {
+			*text = form.Text()
+		}
+	})
+}
+
+// payloadLater has a reader make an op's payload once its values are read.
+func (c *coder) payloadLater(o *op.Op, payload any) {
 	c.later(func() {
 		var err error
-		o.Payload, err = command.Marshal(plain)
+		o.Payload, err = command.Marshal(payload)
 		c.Bad = err != nil
 	})
-	return true
 }
 
 // address codes a unit's, group's or position's number. It mostly belongs to the author's site or the receiver's.

@@ -136,7 +136,7 @@ const maxSubjects = 4
 
 // payload codes an op's payload. The dated IDs among its fields, such as its alert's, are coded here first.
 func (c *coder) payload(o *op.Op) {
-	if o.Type == op.MessageSent && c.message(o) {
+	if (o.Type == op.MessageSent && c.message(o)) || (o.Type == op.MailSent && c.mail(o)) {
 		return
 	}
 	var fields map[int]cbor.RawMessage

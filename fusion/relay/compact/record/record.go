@@ -47,11 +47,11 @@ func Encode(ctx Context, texts compact.Coder, records []Record) ([]byte, error) 
 	for i, r := range records {
 		short[i] = r.shortened(ctx)
 	}
-	c := &coder{Packer: &bits.Packer{}, Context: ctx, orders: ordersIn(short)}
+	c := &coder{Packer: &bits.Packer{}, Context: ctx, texts: texts, orders: ordersIn(short)}
 	for i := range short {
 		c.record(new(short[i]), i == len(short)-1)
 	}
-	data, err := c.writeValues(texts)
+	data, err := c.writeValues()
 	if err == nil && len(data) <= compact.MaxFrame {
 		var back []Record
 		if back, err = Decode(ctx, texts, data); err == nil && slices.EqualFunc(back, short, sameRecord) {
@@ -67,14 +67,14 @@ func Decode(ctx Context, texts compact.Coder, data []byte) ([]Record, error) {
 	if len(data) > compact.MaxFrame {
 		return nil, compact.ErrTooLarge
 	}
-	c := &coder{Packer: bits.Read(data), Context: ctx}
+	c := &coder{Packer: bits.Read(data), Context: ctx, texts: texts}
 	var read []*Record
 	for last := false; !last && !c.Bad; {
 		read = append(read, new(Record))
 		last = c.record(read[len(read)-1], false)
 		c.Bad = c.Bad || len(read) > MaxRecords
 	}
-	if err := c.readValues(texts); err != nil {
+	if err := c.readValues(); err != nil {
 		return nil, fmt.Errorf("%v: %w", err, compact.ErrMalformed)
 	}
 	var records []Record
@@ -114,11 +114,11 @@ func (r Record) For(self fusion.Site) (op.Content, fusion.Site) {
 	return &o, dest
 }
 
-// tellsState lists the ops that say how something stands. A site applies them the same under any ID, and recognises a
+// tellsState lists the ops that say how something stands, or name their own object. A site applies them the same under any ID, and recognises a
 // repetition by its number, so their IDs are computed instead of sent.
 var tellsState = []op.Type{op.GroupDefined, op.UnitDefined, op.ReceiptMade, op.ReceiptsMade, op.SignaturesSummed,
 	op.AlertChanged, op.MatterTold, op.OrderChanged, op.NoticeSent, op.EvidenceSent, op.MessageMissed, op.ReleaseTold,
-	op.NetKeyTold, op.CircularVouched, op.CircularAcked, op.VouchedReached}
+	op.NetKeyTold, op.CircularVouched, op.CircularAcked, op.VouchedReached, op.MailSent}
 
 // shortened returns the record as Decode will return it. An op's zero ID stands for the compact.ThinID.
 func (r Record) shortened(ctx Context) Record {
@@ -130,7 +130,7 @@ func (r Record) shortened(ctx Context) Record {
 	if r.Dest != 0 { // only a signature needs the other sites' numbers
 		o.Audience = []op.Sequence{{Site: r.Dest, Seq: o.SequenceAt(r.Dest)}}
 	}
-	direct := o.Origin == ctx.From && r.Dest == ctx.To && !o.Origin.Terminal() && !r.Dest.Terminal()
+	direct := o.Origin == ctx.From && r.Dest == ctx.To && !o.Origin.Terminal() // a terminal waits for the outcomes of its IDs
 	if (direct && slices.Contains(tellsState, o.Type)) ||
 		o.ID == compact.ThinID(o.Origin, o.Incarnation, r.Dest, o.SequenceAt(r.Dest)) {
 		o.ID = fusion.ID{}
