@@ -75,7 +75,7 @@ func (r *Relay) upThin(l ThinLink) {
 	}
 	s, p := &thinSession{relay: r, link: l, keyOut: out, keyIn: in}, l.Profile()
 	cfg := thin.Config{Profile: p, Caller: r.cfg.Self < l.Neighbour(), Epoch: rand.Uint32() | 1, Clock: r.cfg.Now}
-	if station, is := l.(stationLink); is {
+	if station, is := l.(stationLink); is && !r.cfg.Self.Terminal() { // no site takes a terminal into its net
 		cfg.NetPacket = station.NetPacket()
 	}
 	pair := thin.PairConfig{Self: r.cfg.Self, Neighbour: l.Neighbour(), Out: out, In: in, Clear: p.Clear,

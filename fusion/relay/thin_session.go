@@ -45,7 +45,7 @@ func (s *thinSession) run(ctx context.Context) {
 	defer cancel()
 	s.events = make(chan func())
 	s.listen(ctx, s.end.Direct, s.link.ReceivePacket)
-	if station, is := s.link.(stationLink); is {
+	if station, is := s.link.(stationLink); is && s.end.Net != nil {
 		s.listen(ctx, s.end.Net, station.ReceiveNet)
 	}
 	for {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/bearer"
 	"github.com/guantong-net/guantong/fusion/relay"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
@@ -73,6 +74,34 @@ func TestAFieldTerminalsWordsCrossEncryptedInOneOlderShortMessage(t *testing.T) 
 			if st, err := r.Status(); err != nil || st[0].Waiting != 0 {
 				t.Errorf("%+v, %v", st, err)
 			}
+		}
+	})
+}
+
+// loneStation is a terminal's link by a modem that could join a radio net. Nobody hears it there.
+type loneStation struct{ relay.ThinLink }
+
+func (loneStation) NetPacket() int                                                 { return 100 }
+func (loneStation) Hearing() bearer.Hearing                                        { return bearer.Hearing{} }
+func (loneStation) SendNet(context.Context, fusion.Precedence, []byte, bool) error { return nil }
+
+func (loneStation) ReceiveNet(ctx context.Context) ([]byte, error) {
+	<-ctx.Done()
+	return nil, ctx.Err()
+}
+
+func TestAFieldTerminalKeepsToItsOwnLinkOnShortwave(t *testing.T) {
+	texts := new(relay.Texts)
+	bubble.Test(t, func(t *testing.T) {
+		var p pair
+		startTerminal(t, &p, relay.Config{Texts: texts}, true)
+		atSite, atTerminal := newThinPipe(1, team.Terminal(), shortwave, nil)
+		p.relays[0].UpThin(atSite)
+		p.relays[1].UpThin(loneStation{atTerminal})
+		id := p.records[1].do(t, command.AlertRaise, state.Alert{Unit: team, Text: "三人被困"})
+		time.Sleep(time.Minute)
+		if _, there := state.Find(p.records[0], (*state.View).Alert, id); !there {
+			t.Error("its SOS hasn't come")
 		}
 	})
 }
