@@ -28,7 +28,7 @@ type thinTree struct {
 	texts  []fusion.ID     // that all sites must have in the end
 }
 
-const thinScenes = "card,media,net,dead-card,dead-stick,night"
+const thinScenes = "card,media,net,datac3,dead-card,dead-stick,night"
 
 // RunThin prepares "run thin".
 func RunThin(h *harness.Drill, fs *flag.FlagSet) harness.Run {
@@ -48,6 +48,7 @@ func RunThin(h *harness.Drill, fs *flag.FlagSet) harness.Run {
 		media := thinMedia{newThinTree(d, max(*period, minMediaPeriod)), *photos}
 		return errors.Join(d.play(ctx, "card", fresh().cardScene), d.play(ctx, "media", media.play),
 			d.play(ctx, "net", thinNet{thinTree: fresh()}.play),
+			d.play(ctx, "datac3", thinNet{thinTree: fresh(), skyWave: true}.play),
 			d.play(ctx, "dead-card", fresh().deadCountyByCard), d.play(ctx, "dead-stick", fresh().deadCountyByStick),
 			d.play(ctx, "night", d.thinNights))
 	}

@@ -25,14 +25,21 @@ const (
 // thinNet is a county and six townships on one frequency. Only the first and the last township hear each other.
 type thinNet struct {
 	*thinTree
-	air *hf.Channel
+	air     *hf.Channel
+	skyWave bool // Mercury's DATAC3 with 10 % loss, in place of 300 bit/s without
 }
 
 func station(s fusion.Site) int { return int(s - thinCounty) }
 
 func (t thinNet) play(ctx context.Context) error {
 	s, devices := shapeOf(1, 1, netTownships), make(map[fusion.Site]string)
-	t.air = hf.NewChannel(hf.ChannelConfig{Stations: 1 + netTownships, Seed: t.d.Seed})
+	channel, modem, folder := hf.ChannelConfig{Stations: 1 + netTownships}, "rate: 300", "net"
+	if t.skyWave {
+		channel, modem, folder = hf.MercuryChannel(1+netTownships), "rate: 1000000, keying: 3.6s", "datac3"
+		channel.Loss = 0.1
+	}
+	channel.Seed = t.d.Seed
+	t.air = hf.NewChannel(channel)
 	defer t.air.Close()
 	stations := s.all[thinCounty-1:]
 	for _, at := range stations {
@@ -47,12 +54,15 @@ func (t thinNet) play(ctx context.Context) error {
 				t.air.Cut(station(at), station(to), min(at, to) != thinCounty)
 			}
 		}
-		devices[at] = fmt.Sprintf("shortwave: [{name: 短波, port: %q, call: BA%dAA, rate: 300, stations: [%s]}]\n",
-			port, at, strings.Join(others, ", ")) + debugLog
+		devices[at] = fmt.Sprintf("shortwave: [{name: 短波, port: %q, call: BA%dAA, %s, stations: [%s]}]\n",
+			port, at, modem, strings.Join(others, ", ")) + debugLog
 	}
 	t.air.Cut(station(darkTownship), station(s.farTownship()), false)
-	if err := t.start(ctx, "net", s, s.farTownship(), devices); err != nil {
+	if err := t.start(ctx, folder, s, s.farTownship(), devices); err != nil {
 		return err
+	}
+	if t.skyWave {
+		return harness.InTurn(ctx, t.cutFibres, t.up)
 	}
 	return harness.InTurn(ctx, t.cutFibres, t.down, t.up, t.relay)
 }
@@ -101,7 +111,11 @@ func (t thinNet) down(ctx context.Context) error {
 }
 
 func (t thinNet) up(ctx context.Context) error {
-	return t.measure(ctx, "net_up", 90, func() error {
+	name := "net_up"
+	if t.skyWave {
+		name = "datac3_up"
+	}
+	return t.measure(ctx, name, 90, func() error {
 		var all errgroup.Group
 		for _, s := range t.townships {
 			all.Go(func() error {
