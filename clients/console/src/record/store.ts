@@ -200,7 +200,7 @@ export const useRecord = defineStore('record', () => {
       refusable(() => loadList<RollCall>('/roll-calls' + query({ from: Date.now() - STANDS_MS, limit: 200 }), (v) => rollcalls.set(v.id, v), 200)),
       refusable(loadOwnMessages),
       // A call for help stays on the screen until somebody reads it, however many messages came since.
-      refusable(() => loadList<Message>('/messages?unread_texts=1&limit=1000', (v) => messages.set(v.id, v))),
+      refusable(() => loadList<Message>('/messages?unread_texts=1&limit=1000', keepingNewer())),
       refusable(() => loadBursts({ limit: 200 }, 200)),
       refusable(() => loadList<CallRecord>('/calls/log?limit=200', (v) => calls.set(v.id, v), 200)),
       // A missed caller stays listed, however many calls came since.
@@ -282,11 +282,16 @@ export const useRecord = defineStore('record', () => {
     } while (cursor && got.length < max)
     return got
   }
+  /** Returns what stores a list's messages. It keeps those that an event changes meanwhile, since the list may be older. */
+  function keepingNewer(): (m: Message) => void {
+    const before = new Map(messages)
+    return (m) => { if (messages.get(m.id) === before.get(m.id)) messages.set(m.id, m) }
+  }
   const loadMessages = (
     q: { to?: Num; from?: Num; before?: string; q?: string; limit: number },
     max: number,
   ): Promise<Message[]> =>
-    readPages<Message>('/messages', { ...q, receipts: 1 }, max, (m) => messages.set(m.id, m))
+    readPages<Message>('/messages', { ...q, receipts: 1 }, max, keepingNewer())
   /** Loads the latest messages, and the older ones that wait for this user or their position. */
   async function loadOwnMessages(): Promise<void> {
     const [open] = await Promise.all([askInbox(), loadMessages({ limit: 200 }, 200)])
