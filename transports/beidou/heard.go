@@ -167,7 +167,7 @@ func (s *session) handleSent(q *queued, card Card) {
 	}
 	s.sizes.sent(s.lastAttempt)
 	s.signalChange() // a text may have found a smaller size
-	q.parts, q.tries = q.parts[1:], 0
+	q.parts, q.tries, q.seeksSize = q.parts[1:], 0, false
 	if len(q.parts) == 0 {
 		s.complete(q, nil)
 	}

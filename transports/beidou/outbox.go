@@ -36,10 +36,13 @@ const maxWaiting = 256
 // queued is a waiting message and its progress.
 type queued struct {
 	Message
-	parts    [][]byte  // the parts still to be sent with the present card; nil if not split yet
-	splitFor Card      // the card for which it was split
-	envelope *envelope // that each part gets; nil: none
-	tries    int       // attempts for the first part
+	parts      [][]byte  // the parts still to be sent with the present card; nil if not split yet
+	splitFor   Card      // the card for which it was split
+	envelope   *envelope // that each part gets; nil: none
+	tries      int       // attempts for the first part
+	since      time.Time // when it was queued
+	passedOver int       // by packets: see choose
+	seeksSize  bool      // it was refused, and is tried smaller at once
 	// cancelled says that the message was taken back while the terminal had it. If the terminal didn't send
 	// it, it isn't repeated.
 	cancelled bool

@@ -163,8 +163,11 @@ func (s *session) doDueWork() (next time.Time) {
 	case now.Before(maySendAt):
 		return earlier(next, maySendAt)
 	case s.outbox.First() != nil:
-		s.send(now)
-		return now
+		q, again := s.choose(now, maySendAt)
+		if q != nil {
+			s.send(q, now)
+		}
+		return earlier(next, again)
 	}
 	// The card may send and nothing waits, so an earlier refusal is no longer shown. Sent means "no refusal".
 	s.setCondition(Ready)
@@ -201,9 +204,9 @@ func (s *session) askCard(now time.Time) {
 	}
 }
 
-// send passes the next part of the most urgent message to the terminal.
-func (s *session) send(now time.Time) {
-	q, card := s.outbox.First(), s.status.Card
+// send passes the next part of a message to the terminal.
+func (s *session) send(q *queued, now time.Time) {
+	card := s.status.Card
 	if q.parts == nil || q.splitFor != card {
 		if err := s.split(q, card); err != nil {
 			s.complete(q, err)

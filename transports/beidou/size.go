@@ -93,7 +93,7 @@ func (s *session) request(card Card, to Number, coding Coding, payload []byte) {
 // split again, and a packet's sender gets a new link. The caller holds mu.
 func (s *session) trySmaller(q *queued) bool {
 	smaller := s.sizes.refused(s.lastAttempt, s.cfg.Now())
-	s.status.Card = s.usableCard()
+	s.status.Card, q.seeksSize = s.usableCard(), smaller
 	if smaller {
 		s.log.Warn("a Beidou terminal has refused a message, so a smaller one is tried",
 			"refused_bits", s.lastAttempt.bits, "bits", s.status.Card.Bits)

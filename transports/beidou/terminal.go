@@ -136,7 +136,7 @@ func (t *Terminal) Status() Status {
 // cancel removes the message and passes ErrTakenBack to Done, unless the terminal has it already. If the queue
 // is full, a less urgent message makes room, and its Done gets ErrFull.
 func (t *Terminal) Send(m Message) (cancel func(), err error) {
-	q := &queued{Message: m}
+	q := &queued{Message: m, since: t.cfg.Now()}
 	evicted, err := t.enqueue(q)
 	if err != nil {
 		return nil, err
