@@ -121,7 +121,7 @@ func (l *list) addWarning(n state.Notice) {
 		if slices.ContainsFunc(answered, func(t state.SiteTally) bool { return t.Site == s }) {
 			l.noteSite(s, progress{state: Delivered})
 		} else {
-			l.noteSite(s, l.inTransit(n.ID, s))
+			l.noteSite(s, l.sentAt(n.At, n.ID, s))
 		}
 	}
 	l.addUnwarnedSites(n, l.live.Now-n.At >= SiteAnswersWithin)
@@ -202,7 +202,7 @@ func (l *list) progressElsewhere(n state.Notice, unit fusion.Number) progress {
 	case listed:
 		return l.progressOf(n, unit, x)
 	case slices.Contains(n.Below, unit.Site()) && n.Open():
-		return l.inTransit(n.ID, unit.Site())
+		return l.sentAt(n.At, n.ID, unit.Site())
 	}
 	return unreachable(OtherSite)
 }

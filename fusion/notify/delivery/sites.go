@@ -129,11 +129,7 @@ func (r *Reader) carriageProgress(c state.Carriage) progress {
 	if r.isOverdue(c) && !r.isCutOff(c.Site) {
 		return unreachable(NoReceipt)
 	}
-	p := r.inTransit(c.Message, c.Site)
-	if p.state == Sent && r.isAboutToQueue(c) {
-		p.state = Waiting
-	}
-	return p
+	return r.sentAt(c.At, c.Message, c.Site)
 }
 
 // inTransit is the progress of something that waits for a site's acknowledgement.

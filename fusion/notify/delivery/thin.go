@@ -57,10 +57,13 @@ func (d *Departures) Forward(stages map[Letter]Stage) map[Letter]Stage {
 // queueDelay is how long a new item may take to stand in a thin link's queue.
 const queueDelay = state.Millis(3000)
 
-// isAboutToQueue reports whether an item is too new for the queue of the only link, a thin one, to know of it.
-func (r *Reader) isAboutToQueue(c state.Carriage) bool {
-	next := cmp.Or(r.farSites().routes.Next.Get(c.Site), c.Site)
-	return r.live.Thin[next] && r.live.Now-c.At < queueDelay && r.stageOf(c.Message, c.Site) == 0
+// sentAt is inTransit for an item that may be too new for the queue of the only link, a thin one, to know of it.
+func (r *Reader) sentAt(at state.Millis, item fusion.ID, s fusion.Site) progress {
+	p, next := r.inTransit(item, s), cmp.Or(r.farSites().routes.Next.Get(s), s)
+	if p.state == Sent && r.live.Thin[next] && r.live.Now-at < queueDelay && r.stageOf(item, s) == 0 {
+		p.state = Waiting
+	}
+	return p
 }
 
 // thinReceiptTimeout is receiptTimeout for a site beyond a thin link, where we don't hear of a broken link. A Beidou

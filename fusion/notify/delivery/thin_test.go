@@ -38,3 +38,16 @@ func TestAMessageOnAThinLinkNeverGoesBackToWaiting(t *testing.T) {
 		}
 	}
 }
+
+func TestANewWarningIsNotCalledSentBeforeAThinLinksQueueHasIt(t *testing.T) {
+	s := newSite(t)
+	s.enrol(2, "镇")
+	n := s.warn()
+	n.Below = []fusion.Site{2}
+	live := delivery.Live{Now: n.At + 2000, Thin: map[fusion.Site]bool{2: true},
+		Presence: func(fusion.Number) (e presence.Entry) { return e }}
+	got, err := delivery.NewReader(rulebook.Current.View(s), live).Notice(n)
+	if err != nil || got.Sites.Sent != 0 || got.Sites.Waiting == 0 {
+		t.Errorf("%+v, %v", got.Sites, err)
+	}
+}
