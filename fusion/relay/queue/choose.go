@@ -191,7 +191,7 @@ func (m *Machine) Links() []LinkState {
 			Since: l.since, Ready: m.reachable(l), Unanswered: m.unanswered(l), Rate: l.profile.Rate,
 			Thin: l.profile.isThin(), Lowest: l.profile.Lowest, Alone: l.alone}
 		s.Drained = l.profile.expected(l.octetsBefore(fusion.Routine), 0)
-		s.Queue, s.Drains = l.backlog()
+		s.Queue, s.Drains = m.backlog(l)
 		s.Relays = m.relays(l)
 		out = append(out, s)
 	}

@@ -70,7 +70,7 @@ func (l *link) fastChoice(e *queuedLetter) Choice {
 }
 
 // backlog returns what is queued at each precedence, and how long it takes to deliver that.
-func (l *link) backlog() (queued [levels]Queue, drains [levels]time.Duration) {
+func (m *Machine) backlog(l *link) (queued [levels]Queue, drains [levels]time.Duration) {
 	for level := range levels {
 		drained := l.profile.expected(l.octetsBefore(fusion.Precedence(level)), 0)
 		if l.profile.isFast() {
@@ -78,6 +78,12 @@ func (l *link) backlog() (queued [levels]Queue, drains [levels]time.Duration) {
 				drains[level] = drained
 			}
 			continue
+		}
+		for _, s := range slices.Backward(l.queue[level]) {
+			if l.streams && s.stillQueued() { // the same estimate that its last letter has in the line
+				drained = m.thinChoice(l, s.letter).Expected
+				break
+			}
 		}
 		for _, s := range l.queue[level] {
 			if s.stillQueued() {

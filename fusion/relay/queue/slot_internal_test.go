@@ -60,6 +60,14 @@ func TestTheWaitFarDownALongLineGrowsWithThePlace(t *testing.T) {
 	}
 }
 
+func TestALinkIsThroughWhenItsLastLetterIs(t *testing.T) {
+	m, _, _ := commandCard(3, 20)
+	last, _ := m.ThinWay(opKey(0, 19))
+	if got := m.Links()[0].Drains[fusion.Routine]; got != last.Wait {
+		t.Errorf("the link says %v, and the line %v", got, last.Wait)
+	}
+}
+
 func TestACardThatSendsNothingCountsAsStalled(t *testing.T) {
 	m, _, now := commandCard(1, 1)
 	m.Handle(now.Add(time.Minute), Tick{})
