@@ -8,6 +8,7 @@ import { stamp } from '../ui/time'
 import { all, query } from '../wire/http'
 import type { ID, Num, RollCall, Summary } from '../wire/types'
 import OrderEntries from './OrderEntries.vue'
+import { giverOf } from './giver'
 import { groupsOf, totalsOf } from './orders'
 
 /** The orders (撤离) of a past period. */
@@ -33,7 +34,7 @@ watch(() => [props.from, props.to, record.rollcalls.size], () => void attempt(as
     <details v-for="r in shown" :key="r.id" :data-testid="`past-${r.id}`" @toggle="opened.add(r.id)">
       <summary>
         <b>{{ stamp(r.start) }} {{ $t('log.order') }}</b> {{ r.exercise ? $t('warnings.drill') : '' }}{{ r.order }}
-        <small class="dim">{{ [...groupsOf(r).map(record.nameOf), record.personOf(r.by)].join(' · ') }}</small>
+        <small class="dim">{{ [...groupsOf(r).map(record.nameOf), giverOf(r)].join(' · ') }}</small>
         <LiveDelivery :id="r.id" v-slot="{ summary }" class="verdict-of">
           <span v-if="figures(r, summary).n" class="bad">{{ $t('order.some', figures(r, summary)) }}</span>
           <span v-else-if="summary?.done" class="good">{{ $t('order.all', { all: figures(r, summary).all }) }}</span>

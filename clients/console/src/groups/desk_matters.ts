@@ -22,6 +22,7 @@ import { useLeftOut } from './leftout'
 import { aimAt } from './muster'
 import OrderDialog from './OrderDialog.vue'
 import { useOrdered } from './ordered'
+import { giverOf } from './giver'
 import { groupsOf } from './orders'
 import { useOpenOrders } from './unrecorded'
 
@@ -38,7 +39,7 @@ export function useOrderedMatters(): Source {
     const later = (item?.later ?? []).map((x) => some(x.groups, t('order.followed_here', { ...x, at: clock(x.at) })).join(' '))
     const [note, group] = [backupNote(r.start), (r.group ? groupsOf(r) : [session.unit]).map(record.nameOf).join('、')]
     return some(note && t(`ordered.${note}`), item?.more_later && t('order.more_followed'), ...later,
-      t('ordered.by', { by: record.personOf(r.by), group })).join('\n')
+      t('ordered.by', { by: giverOf(r), group })).join('\n')
   }
   return {
     rows: () => ordered.open.map((r) => ({

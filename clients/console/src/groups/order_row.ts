@@ -17,6 +17,7 @@ import { hasPeopleToCall, useCallLists } from './call_lists'
 import { cutOffFrom, sitesLacking } from './cutoff'
 import { nameOfOrder } from './order_name'
 import OrderList from './OrderList.vue'
+import { giverOf } from './giver'
 import { asks, groupsOf, reached, stands, totalsOf } from './orders'
 import { useOpenOrders } from './unrecorded'
 
@@ -94,7 +95,7 @@ export function useOrderRow(): Drawer {
       title: dotted(t('order.title'), groups), line: dotted(sites, faults, words, !!r.end && t('order.in_force'), r.order),
       news: dotted(sites, faults),
       next, actions: some<Action>(!isCalling && calling(r, open), close, lift).filter((a) => a !== next),
-      history: [{ at: r.start, text: t('order.given', { by: record.personOf(r.by) }) }],
+      history: [{ at: r.start, text: t('order.given', { by: giverOf(r) }) }],
       detail: () => h(OrderList, { order: r, unrecorded }),
       more: unrecorded ? undefined : () => h(FileButton, { thing: { kind: 'order', key: r.id }, title: `${r.order} ${groups}` }),
       attrs: { 'data-testid': `order-${r.id}`, 'data-order': r.end ? 'standing' : 'open' },

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import LiveDelivery from '../delivery/LiveDelivery.vue'
+import { giverOf } from '../groups/giver'
 import LaterOrders from '../groups/LaterOrders.vue'
 import { missing } from '../groups/orders'
 import { useMatters } from '../matters'
@@ -30,7 +31,7 @@ const overdueOf = ({ parts }: Drawn) => parts.find((p) => p.object === 'notice' 
   >
     <b>{{ title }}</b> · {{ line }}
     <template v-if="order">
-      · {{ record.personOf(order.by) }} {{ stamp(order.start) }}
+      · {{ giverOf(order) }} {{ stamp(order.start) }}
       <div v-if="missing(order).length">
         {{ $t('handover.missing', { names: missing(order).map((e) => nameWithSite(e.unit, e.name)).join('、') }) }}
       </div>

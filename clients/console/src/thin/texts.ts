@@ -5,7 +5,7 @@ export const zh = {
     col: { what: '内容', precedence: '紧急程度', way: '发送情况', moves: '调整' },
     kind: { message: '消息', alert: '求救', warning: '预警', report: '信息报告', photo: '照片小图', voice: '低音质语音', other: '系统数据' },
     move: { forward: '提前发送', later: '等网络恢复再发', normal: '恢复原顺序' },
-    moved: { forward: '已提前', later: '已暂缓' }, help: '求救优先',
+    moved: { forward: '已提前', later: '已暂缓' }, help: '涉及求救，不能调整',
     sketch: {
       ask_photo: '优先传小图', ask_voice: '优先传语音', asked: '已请对方优先发送', none: '对方无法压缩，只能等网络恢复',
       unshown: '小图已到，但显示不了：请运维检查服务器上的 ffmpeg。',
@@ -26,7 +26,7 @@ export const en: typeof zh = {
     col: { what: 'Item', precedence: 'Precedence', way: 'Route and wait', moves: 'Change' },
     kind: { message: 'Message', alert: 'SOS', warning: 'Warning', report: 'Report', photo: 'Photo', voice: 'Speech', other: 'System data' },
     move: { forward: 'Move up', later: 'Leave for the fast link', normal: 'Undo the move' },
-    moved: { forward: 'moved forward', later: 'held back' }, help: 'calls for help go first',
+    moved: { forward: 'moved forward', later: 'held back' }, help: 'about a call for help: can’t be moved',
     sketch: {
       ask_photo: 'Ask for a small picture first', ask_voice: 'Ask for the voice note first', asked: 'asked for',
       none: 'its site can’t shrink it', unshown: 'A small picture is here, but can’t be shown: the server needs ffmpeg.',
