@@ -15,6 +15,13 @@ type NetLink interface {
 	SendNet(ctx context.Context, level fusion.Precedence, packet []byte, toAll bool) error
 }
 
+// SharedLink is a ThinLink whose device also sends texts to handsets.
+type SharedLink interface {
+	ThinLink
+	// Texts is safe for concurrent use, and doesn't wait.
+	Texts() bearer.Texts
+}
+
 // StationLink is a NetLink on a radio net, whose stations take turns and repeat lost packets a few times. The net's
 // packets are kept apart from those of SendPacket, and one goroutine may send each kind.
 type StationLink interface {

@@ -126,6 +126,7 @@ type openLink struct {
 	drops      []uint64       // transfers on a thin link that need not go on; guarded by Relay.mu
 	probes     thinProbes
 	hearing    *bearer.Hearing // as the queues were last told; nil: never
+	texts      bearer.Texts    // as the queues were last told
 }
 
 // Relay is the relay of one node. Safe for concurrent use.
@@ -402,6 +403,12 @@ func (r *Relay) updateProfiles() {
 			if h := l.Hearing(); c.hearing == nil || h.Silent != c.hearing.Silent || !slices.Equal(h.Hears, c.hearing.Hears) {
 				c.hearing = &h
 				r.handleLocked(queue.Hearing{Link: c.id, Hearing: h})
+			}
+		}
+		if l, ok := c.anyLink.(sharedLink); ok {
+			if t := l.Texts(); t != c.texts {
+				c.texts = t
+				r.handleLocked(queue.Texts{Link: c.id, Texts: t})
 			}
 		}
 		if l, ok := c.anyLink.(*bundleLink); ok && !slices.Equal(l.Carries(), c.carries) {

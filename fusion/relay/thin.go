@@ -27,6 +27,9 @@ type netLink interface {
 	SendNet(ctx context.Context, level fusion.Precedence, packet []byte, toAll bool) error
 }
 
+// sharedLink is a transports.SharedLink.
+type sharedLink interface{ Texts() bearer.Texts }
+
 // stationLink is a transports.StationLink.
 type stationLink interface {
 	netLink

@@ -32,16 +32,16 @@ const (
 )
 
 // Bearer carries packets of the relay to and from the peers' cards.
-func (t *Terminal) Bearer() transports.ThinBearer { return bearer{t} }
+func (t *Terminal) Bearer() transports.ThinBearer { return thinBearer{t} }
 
-type bearer struct{ terminal *Terminal }
+type thinBearer struct{ terminal *Terminal }
 
 // Name implements transports.ThinBearer.
-func (b bearer) Name() string { return Name }
+func (b thinBearer) Name() string { return Name }
 
 // Run implements transports.ThinBearer. There is a link to each peer while the terminal has a card that may
 // send.
-func (b bearer) Run(ctx context.Context, up func(transports.ThinLink)) error {
+func (b thinBearer) Run(ctx context.Context, up func(transports.ThinLink)) error {
 	defer b.terminal.updateLinks(Card{}) // closes all links
 	for {
 		b.terminal.mu.Lock()

@@ -167,6 +167,9 @@ func (s *session) handleSent(q *queued, card Card) {
 	}
 	s.sizes.sent(s.lastAttempt)
 	s.signalChange() // a text may have found a smaller size
+	if q.Text != "" {
+		s.textLeftAt = s.cfg.Now()
+	}
 	q.parts, q.tries, q.seeksSize = q.parts[1:], 0, false
 	if len(q.parts) == 0 {
 		s.complete(q, nil)

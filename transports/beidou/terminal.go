@@ -101,6 +101,7 @@ type Terminal struct {
 	sizes       sizeFinder
 	outbox      outbox.Queue[*queued] // the messages that wait until the card may send (a slot)
 	inFlight    *queued               // the message whose first part the terminal has, without an answer yet
+	textLeftAt  time.Time             // when a part of a text last left
 	stopped     bool
 	noBroadcast bool                   // the system has refused a broadcast
 	links       map[Number]*link       // links to the peers, while it can send

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/guantong-net/guantong/fusion/bearer"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state"
 )
@@ -181,6 +182,18 @@ func (m *Machine) queuedBefore(l *link, e *queuedLetter) (n int) {
 	return n
 }
 
+// Texts is the input that says what a link's card sends to handsets.
+type Texts struct {
+	Link LinkID
+	bearer.Texts
+}
+
+func (in Texts) apply(m *Machine) {
+	if l := m.link(in.Link); l != nil {
+		l.texts = in.Texts
+	}
+}
+
 // thinChoice estimates a letter's place and wait on a thin link.
 func (m *Machine) thinChoice(l *link, e *queuedLetter) Choice {
 	d, p := m.loadUpTo(l, e), &l.profile
@@ -188,13 +201,16 @@ func (m *Machine) thinChoice(l *link, e *queuedLetter) Choice {
 	for _, t := range l.sent {
 		state.SetIf(&start, t.sentAt, t.sentAt.Before(start))
 	}
+	leftAt := l.texts.LeftAt
 	for x := range m.sameDevice(l) {
-		free := x.leftAt.Add(p.Period)
-		state.SetIf(&start, free, free.After(start))
+		state.SetIf(&leftAt, x.leftAt, x.leftAt.After(leftAt))
 	}
+	free := leftAt.Add(p.Period)
+	state.SetIf(&start, free, free.After(start))
 	sending := p.airTime(d.Octets)
 	if p.Period > 0 { // the last packet leaves at the beginning of its period, and a lost one costs a whole period more
-		sending = time.Duration(d.packets-1)*p.Period + p.Period/lossMargin
+		slots := int(d.packets) + l.texts.Before(l.level(e), int(d.packets))
+		sending = time.Duration(slots-1)*p.Period + p.Period/lossMargin
 	}
 	return Choice{Neighbour: l.neighbour, Bearer: p.Name, Link: l.id, Place: d.Count, Ahead: d.Octets - l.frameSize(e),
 		Expected: l.stall + p.Delay + max(start.Sub(m.now)+sending, 0)}

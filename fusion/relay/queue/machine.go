@@ -163,6 +163,7 @@ type link struct {
 	progressAt time.Time     // when a transfer was last taken or left a thin link, or sent got its first one
 	stall      time.Duration // thin: for how long its transfers are overdue; see updateStall
 	hearing    bearer.Hearing
+	texts      bearer.Texts
 	onNet      bool      // a radio net confirms its packets
 	leftAt     time.Time // thin: when a letter last left it
 

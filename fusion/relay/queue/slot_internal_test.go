@@ -60,6 +60,22 @@ func TestTheWaitFarDownALongLineGrowsWithThePlace(t *testing.T) {
 	}
 }
 
+func TestTheWaitCountsTheTextsForHandsets(t *testing.T) {
+	m, links, now := commandCard(1, 15) // three letters fill a packet
+	waits := func() (first, last time.Duration) {
+		a, _ := m.ThinWay(opKey(0, 0))
+		z, _ := m.ThinWay(opKey(0, 14))
+		return a.Wait, z.Wait
+	}
+	first, last := waits()
+	texts := bearer.Texts{LeftAt: now}
+	texts.Waiting[flashLane], texts.Waiting[plainLane], texts.Waiting[lastLane] = 2, 50, 50
+	m.Handle(now, Texts{links[0], texts})
+	if a, z := waits(); a-first != 3*time.Minute || z-last != 4*time.Minute {
+		t.Errorf("the first letter waits %v longer, and the last %v; want 3 and 4 minutes", a-first, z-last)
+	}
+}
+
 func TestALinkIsThroughWhenItsLastLetterIs(t *testing.T) {
 	m, _, _ := commandCard(3, 20)
 	last, _ := m.ThinWay(opKey(0, 19))
