@@ -110,18 +110,25 @@ type SketchWay struct {
 	Why   string        // as in FileSketch
 }
 
-// SketchWays lists the ways of a message's attachments. There are none on fast links.
+// SketchWays lists the ways of a message's attachments. There are none on fast links, or after one has
+// brought the message.
 func (v *View) SketchWays(m Message) ([]SketchWay, error) {
+	if len(m.Attachments) == 0 {
+		return nil, nil
+	}
 	carriages, err := v.Carriages(m.ID)
 	if err != nil {
 		return nil, err
 	}
 	return kv.Ask(v.r, func(r kv.Source) (ways []SketchWay) {
-		var sites tree.Set
+		sites, _ := kv.Get[tree.Set](r, WithoutFilesKey(m.ID))
+		thin := SitesOnThinLinks(r)
 		for _, c := range carriages {
-			sites.Add(c.Site)
+			if thin.Has(c.Site) && (c.State != Arrived || !IsUpgraded(r)) {
+				sites.Add(c.Site)
+			}
 		}
-		sites = sites.And(SitesOnThinLinks(r))
+		sites = sites.Minus(RoutesOf(r).Fast)
 		for i, a := range m.Attachments {
 			p := FilePart{m.ID, uint8(i)}
 			owed, _ := kv.Get[OwedSketch](r, OwedSketchKey(p))
@@ -147,3 +154,6 @@ func SitesOnThinLinks(r kv.Source) tree.Set {
 
 func OwedSketchKey(p FilePart) kv.Key { return table.FileSketch.Named("o").ID(p.SketchID()) } // OwedSketch
 func NoSketchKey(p FilePart) kv.Key   { return table.FileSketch.Named("n").ID(p.SketchID()) } // FileSketch.Why
+
+// WithoutFilesKey has the tree.Set of the sites to which a thin link takes a message, and so not its attachments.
+func WithoutFilesKey(message fusion.ID) kv.Key { return table.FileSketch.Named("t").ID(message) }

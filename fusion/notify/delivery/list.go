@@ -36,6 +36,7 @@ type list struct {
 	missed state.Missed // people whose own site has said that it can't show them the current message
 
 	atFormerServer tree.Set               // sites whose server was replaced after it had got a message
+	lackFiles      tree.Set               // see Awaited
 	reportedNames  map[fusion.Site]string // of sites that may not be enrolled here
 }
 

@@ -46,6 +46,7 @@ func (l *list) addMessage(m state.Message) {
 	}
 	l.addReceipts(m)
 	l.dropBypassedSites(m)
+	l.awaitFiles(m)
 	if len(l.people)+len(l.sites) > 0 {
 		return
 	}

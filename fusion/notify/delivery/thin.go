@@ -101,6 +101,20 @@ type Awaited struct {
 	Arrived bool        `json:"arrived,omitempty"` // the site has it, and only its people's receipts are missing
 	// Postponed says that a dispatcher has left it for a fast link.
 	Postponed bool `json:"postponed,omitempty"`
+	// LacksFiles says that the site has the message, but of some attachment not even a small form.
+	LacksFiles bool `json:"lacks_files,omitempty"`
+}
+
+// awaitFiles keeps a message from counting as delivered at a site that has only the names of its attachments.
+func (l *list) awaitFiles(m state.Message) {
+	ways, err := l.view.SketchWays(m)
+	l.keepError(err)
+	for _, w := range ways {
+		if w.State != state.Arrived && l.sites[w.Site].state == Delivered {
+			l.sites[w.Site] = progress{state: Sent}
+			l.lackFiles.Add(w.Site)
+		}
+	}
 }
 
 // maxAwaited covers a county's townships. The summary's counts include the rest.
@@ -120,8 +134,8 @@ func (l *list) awaited() (all []Awaited) {
 	}
 	for s := range open.All() {
 		postponed := l.sites[s].reason == NeedsFast
-		if len(all) < maxAwaited && (postponed || l.isBehindThinLink(s)) {
-			all = append(all, Awaited{s, l.siteName(s), l.sites[s].state == Delivered, postponed})
+		if len(all) < maxAwaited && (postponed || l.lackFiles.Has(s) || l.isBehindThinLink(s)) {
+			all = append(all, Awaited{s, l.siteName(s), l.sites[s].state == Delivered, postponed, l.lackFiles.Has(s)})
 		}
 	}
 	return all

@@ -4,10 +4,13 @@ import (
 	"bytes"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify/delivery"
+	"github.com/guantong-net/guantong/fusion/people/presence"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
@@ -66,6 +69,31 @@ func (v *valley) sketchWay(p state.FilePart) state.SketchWay {
 	return ways[0]
 }
 
+// lacksFiles reports whether a sender is told that the county has the message without its file.
+func (v *valley) lacksFiles(p state.FilePart) bool {
+	v.t.Helper()
+	record := v.Sites[dark].State()
+	m, _ := record.Message(p.Message)
+	live := delivery.Live{Now: m.At, Presence: func(fusion.Number) (e presence.Entry) { return e }}
+	s, err := delivery.NewReader(record, live).Message(m)
+	if err != nil {
+		v.t.Fatal(err)
+	}
+	return slices.ContainsFunc(s.Awaited, func(x delivery.Awaited) bool { return x.Site == valleyCounty && x.LacksFiles })
+}
+
+func TestAVoiceNoteIsNotDeliveredBeforeItCanBeHeard(t *testing.T) {
+	v := newSketchValley(t)
+	p, _ := v.attach("语音.webm", "audio/webm")
+	if v.run(20 * time.Minute); !v.lacksFiles(p) {
+		t.Error("its name alone counts as delivered")
+	}
+	v.Sites[dark].Do(command.FileSketch, state.FileSketch{FilePart: p, Data: noise("sketch", 500)})
+	if v.run(20 * time.Minute); v.lacksFiles(p) {
+		t.Error("its sketch doesn't count")
+	}
+}
+
 func TestAPhotoCrossesInFourShortMessagesAndTenSecondsOfSpeechInNine(t *testing.T) {
 	for _, x := range []struct {
 		name, mediaType  string
@@ -120,7 +148,7 @@ func TestWordsOvertakeASketchUntilADispatcherAsksForIt(t *testing.T) {
 	}
 }
 
-func TestASketchThatCannotBeMadeIsToldToTheSenderAndToWhoeverAsks(t *testing.T) {
+func TestASketchThatCannotBeMadeIsToldToBothSides(t *testing.T) {
 	v := newSketchValley(t)
 	p, a := v.attach("照片.jpg", "image/jpeg")
 	none := state.FileSketch{FilePart: p, Why: state.SketchNoProgram}
@@ -128,6 +156,9 @@ func TestASketchThatCannotBeMadeIsToldToTheSenderAndToWhoeverAsks(t *testing.T) 
 	v.run(10 * time.Minute)
 	if way := v.sketchWay(p); way.Why != state.SketchNoProgram || way.Owed || way.State != "" {
 		t.Fatalf("%+v", way)
+	}
+	if got := v.sketchAt(valleyCounty, a); got.State != state.SketchNone {
+		t.Errorf("the county waits for it: %+v", got)
 	}
 	v.Sites[valleyCounty].Do(command.FileSketchAsk, state.ContentKey{Hash: a.Hash})
 	if v.run(2 * time.Minute); v.owedSketches() != 1 {
@@ -146,7 +177,7 @@ func TestOnlyWhatCrossesAThinLinkIsOwedASketch(t *testing.T) {
 		t.Errorf("a spreadsheet: %+v", way)
 	}
 	v.mendFibre()
-	v.attach("一.jpg", "image/jpeg")
+	early, _ := v.attach("一.jpg", "image/jpeg")
 	if v.run(time.Minute); v.owedSketches() > 0 {
 		t.Error("a sketch is owed on a fast link")
 	}
@@ -155,5 +186,9 @@ func TestOnlyWhatCrossesAThinLinkIsOwedASketch(t *testing.T) {
 	v.attach("二.jpg", "image/jpeg")
 	if v.run(10 * time.Minute); v.owedSketches() != 1 {
 		t.Errorf("%d sketches are owed", v.owedSketches())
+	}
+	m, _ := v.Sites[dark].State().Message(early.Message)
+	if ways, err := v.Sites[dark].State().SketchWays(m); len(ways) > 0 || err != nil {
+		t.Errorf("a photo that went by the fibre is said to wait: %+v, %v", ways, err)
 	}
 }

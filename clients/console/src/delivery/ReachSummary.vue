@@ -12,9 +12,10 @@ const unreached = computed(() => props.summary.unreached.map(inWords)
   .map((line) => (props.summary.ended ? { ...line, advice: '' } : line)))
 function stageOf(s: AwaitedSite): string {
   if (s.postponed) return 'postponed'
+  if (s.lacks_files) return 'awaitedFiles'
   return s.arrived ? 'awaitedPeople' : 'awaited'
 }
-const awaited = computed(() => (['postponed', 'awaited', 'awaitedPeople'] as const).map((stage) => ({
+const awaited = computed(() => (['postponed', 'awaited', 'awaitedFiles', 'awaitedPeople'] as const).map((stage) => ({
   words: reachWords.value[stage],
   sites: props.summary.awaited?.filter((s) => stageOf(s) === stage) ?? [],
 })).filter((line) => line.sites.length))

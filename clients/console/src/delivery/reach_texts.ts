@@ -27,7 +27,7 @@ export const zh = {
   withPeople: (name: string, n: number) => `${name}（${n} 人）`,
   sites: '其他站点（按站点计）',
   postponed: '值班员已暂缓，网络恢复后发往：',
-  awaited: '经窄带链路，尚未确认到站：', awaitedPeople: '已到站，个人回执尚未传回：',
+  awaited: '经窄带链路，尚未确认到站：', awaitedPeople: '已到站，个人回执尚未传回：', awaitedFiles: '文字已到站，附件还没有到：',
   log: {
     kind: '未送达', more: (n: number) => `另有 ${n} 个`,
     of: { order: '撤离令', warning: '预警', call_list: '叫应', step: '预案步骤' } as Record<string, string>,
@@ -88,6 +88,7 @@ export const en: typeof zh = {
   sites: 'Other sites',
   postponed: 'Held back by a dispatcher until the network is back: ',
   awaited: 'By a thin link, not confirmed yet: ', awaitedPeople: 'Arrived; its people’s receipts are still to come: ',
+  awaitedFiles: 'Has the text, but no attachment yet: ',
   log: {
     kind: 'Not reached', more: (n) => `${n} more`,
     of: { order: 'Order', warning: 'Warning', call_list: 'Call list', step: 'Step of a plan' },

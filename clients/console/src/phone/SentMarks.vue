@@ -24,7 +24,8 @@ const sitesMissing = computed(() =>
 const onlyHere = computed(() => {
   const { awaited = [], unreached: sites = [] } = props.summary ?? {}
   const names = [...sites.filter((x) => x.site), ...awaited.filter((s) => !s.arrived)].map((s) => s.name).filter(Boolean)
-  return words.value.write.only_here(useFeed().site.name, names)
+  const onlyFiles = awaited.filter((s) => s.lacks_files).length === names.length && names.length > 0
+  return onlyFiles ? words.value.write.no_files(names) : words.value.write.only_here(useFeed().site.name, names)
 })
 const obstacles = computed(() => [...new Set(props.summary?.unreached.filter((x) => x.site).map((x) => inWords(x).reason))])
 const postponed = computed(() => props.summary?.awaited?.filter((s) => s.postponed).map((s) => s.name).join('、'))

@@ -345,6 +345,7 @@ export interface Awaited {
   name: string
   arrived?: boolean
   postponed?: boolean
+  lacks_files?: boolean
 }
 
 /** basemap.Map */

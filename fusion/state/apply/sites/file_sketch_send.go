@@ -35,6 +35,10 @@ func oweSketches(c *apply.Change, message fusion.ID, sites tree.Set) {
 		return
 	}
 	m, _ := kv.Get[state.Message](c, table.Message.OfID(message))
+	if len(m.Attachments) > 0 {
+		earlier, _ := kv.Get[tree.Set](c, state.WithoutFilesKey(message))
+		c.Save(state.WithoutFilesKey(message), earlier.Or(sites))
+	}
 	for i, a := range m.Attachments {
 		p := state.FilePart{Message: m.ID, Index: uint8(i)}
 		if state.SketchKind(a.Type) == "" || kv.Has(c, state.NoSketchKey(p)) {
@@ -59,7 +63,7 @@ func owe(c *apply.Change, x state.OwedSketch) {
 	c.Save(state.OwedSketchKey(x.FilePart), x)
 }
 
-// sendFileSketch sends a sketch to the sites that it is owed to. That there is none is told only to those that have asked.
+// sendFileSketch sends a sketch to the sites that it is owed to, or tells them that there is none.
 func sendFileSketch(c *apply.Change, x state.FileSketch) error {
 	c.Target = x.Message.String()
 	if err := checkFileSketch(x); err != nil {
@@ -74,7 +78,6 @@ func sendFileSketch(c *apply.Change, x state.FileSketch) error {
 	letter := fileSketchLetter(c, m, x)
 	if x.Why != "" {
 		c.Save(state.NoSketchKey(x.FilePart), x.Why)
-		owed.Sites = owed.Asked
 	} else {
 		letter.Message = x.SketchID()
 	}
@@ -134,6 +137,6 @@ func forgetFileSketches(c *apply.Change, m state.Message) {
 		for _, k := range kv.Keys(c, table.Carriage.OfID(p.SketchID()), kv.NoLimit) {
 			c.Ledger().Withdraw(k.LastSite(), fileSketchRef(p))
 		}
-		c.Delete(append(c.CarriageKeys(p.SketchID()), state.OwedSketchKey(p), state.NoSketchKey(p))...)
+		c.Delete(append(c.CarriageKeys(p.SketchID()), state.OwedSketchKey(p), state.NoSketchKey(p), state.WithoutFilesKey(m.ID))...)
 	}
 }
