@@ -21,8 +21,9 @@ const urls = usePreviews(() => [file])
 const kind = computed(() => sketchKind(file))
 const state = computed(() => content.sketch?.state)
 const unshown = ref(false)
-const mayAsk = computed(() =>
-  kind.value && !state.value && !content.gone && now.value - content.since > FAST_MS && session.has('talk_anywhere'))
+const isLate = computed(() => now.value - content.since > FAST_MS)
+const progress = computed(() => (isLate.value && !content.have ? 'messages.file_awaited' : 'messages.file_coming'))
+const mayAsk = computed(() => kind.value && !state.value && !content.gone && isLate.value && session.has('talk_anywhere'))
 </script>
 
 <template>
@@ -35,7 +36,7 @@ const mayAsk = computed(() =>
   </template>
   <Icon name="clip" /> {{ file.name }}
   <span v-if="state !== 'here' || content.have || content.gone" class="chip" :class="content.gone ? 'bad' : 'warn'" :data-testid="`coming-${file.hash}`">
-    {{ content.gone ? $t('messages.file_gone') : $t('messages.file_coming', { have: octets(content.have), size: octets(file.size) }) }}
+    {{ content.gone ? $t('messages.file_gone') : $t(progress, { have: octets(content.have), size: octets(file.size) }) }}
   </span>
   {{ ' ' }}
   <button v-if="mayAsk" class="small" :disabled="busy" data-testid="sketch-ask" @click="run(() => post(sketchPath(file.hash), {}))">

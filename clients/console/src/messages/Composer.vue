@@ -40,6 +40,7 @@ const ready = computed(() => props.to.length > 0 && draft.items.every((i) => i.d
   && (draft.text.trim() !== '' || draft.items.length > 0))
 const fullText = computed(() => [draft.text.trim(), props.suffix].filter(Boolean).join(' '))
 const length = computed(() => characters(fullText.value))
+const attachments = computed(() => draft.items.flatMap((i) => (i.done ? [i.done] : [])))
 const session = useSession()
 
 const field = ref<HTMLElement>()
@@ -74,7 +75,7 @@ function send() {
   const written = props.thread !== undefined && !props.aside ? { ...draft } : undefined
   messages.send({
     to: [...props.to, ...added.value], text: fullText.value,
-    attachments: draft.items.flatMap((i) => (i.done ? [i.done] : [])),
+    attachments: attachments.value,
     precedence: draft.precedence, lifetime: draft.lifetime, sign: draft.sign, ...(draft.real ? { real: true } : {}),
   }, props.aside, written)
   Object.assign(draft, blank())
@@ -106,7 +107,8 @@ function paste(e: ClipboardEvent) { if (e.clipboardData && pastesFiles(e.clipboa
     <RealChoice v-model="draft.real" :to="to" />
     <ReadersLine what="message" :to="to" :marked="!!session.site?.exercise && !draft.real" />
     <WayLines
-      v-if="fullText" class="warn" :of="{ to: [...to, ...added], text: fullText, precedence: draft.precedence }"
+      v-if="fullText || attachments.length" class="warn" :files="attachments"
+      :of="{ to: [...to, ...added], text: fullText || attachments[0].name, precedence: draft.precedence }"
     />
     <div class="row line">
       <textarea

@@ -6,6 +6,7 @@ import Icon from '../ui/Icon.vue'
 import { octets } from '../ui/time'
 import { query, release, source } from '../wire/http'
 import type { Attachment } from '../wire/types'
+import { useComing } from './coming'
 import { width } from './width'
 import { words } from './words'
 
@@ -21,6 +22,10 @@ const busy = ref(false)
 const failed = ref(false)
 const sketch = ref<'photo' | 'voice'>()
 const kind = computed(() => props.file.type.split('/')[0])
+const { coming, check } = useComing(props.file.hash, () => failed.value && !!sketchKind(props.file), () => {
+  failed.value = false
+  if (loadsUnasked() || (kind.value === 'image' && coming.value)) void load() // speech must not start by itself
+})
 async function open(path: string) {
   busy.value = true
   const opened = await source(path).catch(() => '')
@@ -33,17 +38,22 @@ async function load() {
   release(url.value)
   failed.value = false
   sketch.value = undefined
+  if (!['image', 'audio'].includes(kind.value)) { // a link wouldn't notice that its file isn't here
+    await check()
+    if (coming.value) { failed.value = true; return }
+  }
   await open(`/files/${props.file.hash}${query({ name: props.file.name, type: props.file.type })}`)
 }
 async function fallBack() {
   release(url.value)
   url.value = ''
+  if (!sketch.value) void check()
   sketch.value = sketch.value ? undefined : sketchKind(props.file)
   if (sketch.value) await open(sketchPath(props.file.hash))
   else failed.value = true
 }
-const downloadSeconds = () => (props.file.size * 8) / width.bps
-if (kind.value === 'image' && downloadSeconds() < AUTOLOAD_MAX_SECONDS) void load()
+function loadsUnasked(): boolean { return kind.value === 'image' && (props.file.size * 8) / width.bps < AUTOLOAD_MAX_SECONDS }
+if (loadsUnasked()) void load()
 onBeforeUnmount(() => release(url.value))
 </script>
 
@@ -52,8 +62,9 @@ onBeforeUnmount(() => release(url.value))
   <audio v-else-if="url && kind === 'audio'" :src="url" controls autoplay @error="fallBack"></audio>
   <a v-else-if="url" :href="url" :download="file.name">{{ file.name }}</a>
   <button v-else-if="kind === 'audio'" class="speech" :disabled="busy" @click="load">
-    <Icon name="waves" />{{ failed ? words.talk.not_played : words.write.voice_text }}
+    <Icon name="waves" />{{ failed && !coming ? words.talk.not_played : words.write.voice_text }}
   </button>
   <button v-else :disabled="busy" @click="load">{{ failed ? '↻ ' : '' }}{{ file.name }} · {{ octets(file.size) }}</button>
+  <small v-if="failed && coming" class="warn" data-testid="file-coming">{{ words.write.file_coming }}</small>
   <button v-if="url && sketch" :disabled="busy" @click="load">↻ {{ wayWords.sketch[sketch] }}</button>
 </template>

@@ -14,6 +14,11 @@ export const zh = {
   more: (n: number) => `另有 ${n} 个站点也只剩窄带链路`,
   file: {
     whole: { photo: '照片', voice: '语音', other: '附件' }, small: { photo: '照片小图', voice: '低音质语音', other: '附件' },
+    text: '文字',
+    draft: {
+      photo: '照片只传小图，排在所有文字之后，要多等几分钟或更久', voice: '语音只传低音质版，排在所有文字之后，要多等几分钟或更久',
+      other: '照片、语音以外的附件现在传不了，网络恢复后才发出',
+    },
     on_its_way: (what: string, way: string) => `${what}：${way}`,
     waiting: (what: string, to: string) => `${what}等待发往${to}`,
     arrived: (what: string, to: string) => `${to}已收到${what}，原件等网络恢复后再传`,
@@ -38,6 +43,12 @@ export const en: typeof zh = {
   file: {
     whole: { photo: 'The photo', voice: 'The voice note', other: 'The attachment' },
     small: { photo: 'A small picture', voice: 'A rough copy of the voice note', other: 'The attachment' },
+    text: 'The text',
+    draft: {
+      photo: 'A small picture follows after all texts, some minutes later or more',
+      voice: 'A rough copy of the voice note follows after all texts, some minutes later or more',
+      other: 'Files other than photos and voice notes go when the network is back',
+    },
     on_its_way: (what, way) => `${what}: ${way}`,
     waiting: (what, to) => `${what} waits to go to ${to}`,
     arrived: (what, to) => `${what} has reached ${to}. The original follows when the network is back`,

@@ -2,7 +2,8 @@ import { computed } from 'vue'
 import { useSettings } from '../ui/settings'
 import { stamp } from '../ui/time'
 import { kinds } from '../wire/kinds'
-import type { FileWay, ThinWay } from '../wire/types'
+import type { Attachment, FileWay, ThinWay } from '../wire/types'
+import { sketchKind } from './sketch'
 import { en, zh } from './way_texts'
 
 /** These texts don't go through vue-i18n, because the phone's page doesn't load the console's. */
@@ -30,6 +31,10 @@ export function fileWayText(w: FileWay): string {
   if (w.state === 'waiting') return w.way ? words.on_its_way(small, wayText(w.way)) : words.waiting(small, to)
   return w.state === 'arrived' ? words.arrived(small, to) : words[w.state](whole, to)
 }
+
+/** What will become of a draft's attachments, once for each kind. */
+export const draftFileTexts = (files: Attachment[]): string[] =>
+  [...new Set(files.map((file) => wayWords.value.file.draft[sketchKind(file) ?? 'other']))]
 
 /** Whether the sender should think of another means. */
 export const isDoubtful = (w: ThinWay): boolean => !!w.held || (!!w.place && !w.wait_ms)

@@ -5,13 +5,14 @@ import { useMatterRows } from '../../src/matter/matters'
 import StationTable from '../../src/gateways/StationTable.vue'
 import { i18n } from '../../src/i18n'
 import { inOrder } from '../../src/phone/chat/entries'
+import { useComing } from '../../src/phone/coming'
 import { useRecord } from '../../src/record/store'
 import { useLink } from '../../src/session/link'
 import { useSession } from '../../src/session/store'
 import { useSites } from '../../src/sites/store'
 import { title } from '../../src/situation/words'
 import { useFileWays, useWays } from '../../src/thin/ways'
-import { fileWayText, wayText } from '../../src/thin/words'
+import { draftFileTexts, fileWayText, wayText } from '../../src/thin/words'
 import * as http from '../../src/wire/http'
 import type { Alert, FileWay, Group, Message, SiteInfo, ThinWay } from '../../src/wire/types'
 
@@ -97,4 +98,28 @@ it('stops asking for the attachments of an old message once no thin link is in t
   expect(ways.value).toEqual([photo])
   await vi.advanceTimersByTimeAsync(120e3)
   expect([ways.value, get.mock.calls.length]).toEqual([[], 2])
+})
+
+it('tells a writer once for each kind what will become of the attachments', () => {
+  const files = ['image/jpeg', 'image/png', 'application/pdf'].map((type) => ({ hash: type, name: type, type, size: 1 }))
+  expect(draftFileTexts(files)).toEqual([expect.stringMatching(/^照片只传小图/), expect.stringMatching(/网络恢复后才发出$/)])
+})
+
+it('lets a phone learn of a sketch and then of the original, and stops asking', async () => {
+  const here = new Set<string>()
+  const send = vi.spyOn(http, 'send').mockImplementation((_, path) =>
+    (here.has(path) ? Promise.resolve(new Response()) : Promise.reject(new http.WireError('not_found', 'file_on_its_way'))))
+  const arrived = vi.fn()
+  const { coming, check } = scope.run(() => useComing('h', () => !arrived.mock.calls.length, arrived))!
+  await check()
+  const seen = []
+  for (const path of ['', '/files/h/sketch', '', '/files/h']) {
+    here.add(path)
+    await vi.advanceTimersByTimeAsync(20e3)
+    seen.push([coming.value, arrived.mock.calls.length])
+  }
+  expect(seen).toEqual([[true, 0], [true, 1], [true, 1], [false, 2]])
+  send.mockClear()
+  await vi.advanceTimersByTimeAsync(60e3)
+  expect(send).not.toHaveBeenCalled()
 })
