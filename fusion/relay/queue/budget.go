@@ -23,6 +23,7 @@ const (
 	senderCost = 4   // a letter puts off its sender's next turn by this multiple of its air time
 	helpBurst  = 3   // calls for help of one sender that go before flash, until all are acknowledged
 	callMemory = 24 * time.Hour
+	sumMemory  = time.Hour
 	lead       = 24 * time.Hour // op.Claim.Leads moves a letter's turn this far ahead
 )
 
@@ -83,16 +84,29 @@ type share struct {
 	nextTurn      time.Time
 }
 
+// sumPace spaces the values of a changing count.
+type sumPace struct {
+	next  time.Time // when it may go again
+	pause time.Duration
+}
+
+// sumLeft doubles a sum's pause, from a quarter of the longest. Most people confirm in the first minutes, just after
+// the first count has left.
+func (b *budget) sumLeft(t topic, now time.Time, longest time.Duration) {
+	pause := min(max(2*b.sums[t].pause, longest/4), longest)
+	b.sums[t] = sumPace{now.Add(pause), pause}
+}
+
 // budget ranks the letters that may go by thin links.
 type budget struct {
 	shares map[shareKey]*share
 	calls  map[topic]*queuedLetter // the first letter of each call for help
-	sumsAt map[topic]time.Time     // when a sum may go again
+	sums   map[topic]sumPace
 	moves  Moves
 }
 
 func newBudget() budget {
-	return budget{shares: map[shareKey]*share{}, calls: map[topic]*queuedLetter{}, sumsAt: map[topic]time.Time{}}
+	return budget{shares: map[shareKey]*share{}, calls: map[topic]*queuedLetter{}, sums: map[topic]sumPace{}}
 }
 
 // trial returns a copy for previews, so that ranking a message that isn't sent yet uses up nobody's turn.
@@ -182,7 +196,7 @@ func (s *share) take(now time.Time, cost time.Duration) (turn time.Time) {
 // forget drops what no later letter can need.
 func (b *budget) forget(now time.Time) {
 	maps.DeleteFunc(b.shares, func(_ shareKey, s *share) bool { return s.waiting == 0 })
-	maps.DeleteFunc(b.sumsAt, func(_ topic, at time.Time) bool { return at.Before(now) })
+	maps.DeleteFunc(b.sums, func(_ topic, p sumPace) bool { return now.Sub(p.next) > sumMemory })
 	maps.DeleteFunc(b.calls, func(_ topic, e *queuedLetter) bool {
 		return e.withdrawn && now.Sub(e.rank.turn) > callMemory
 	})

@@ -210,3 +210,15 @@ func TestUnpluggingACardIsNoSignOfTheNeighbour(t *testing.T) {
 		t.Errorf("it counts as heard at %v", q.lastHeard[2])
 	}
 }
+
+func TestACountIsSoonSentAgainAndThenLessOften(t *testing.T) {
+	b, now, count := newBudget(), time.UnixMilli(0), topic{2, "order"}
+	for i, want := range []time.Duration{2, 4, 8, 8} {
+		b.forget(now)
+		b.sumLeft(count, now, 8*time.Minute)
+		if got := b.sums[count].next.Sub(now); got != want*time.Minute {
+			t.Errorf("pause %d is %v", i, got)
+		}
+		now = b.sums[count].next.Add(time.Minute)
+	}
+}

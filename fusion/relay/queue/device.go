@@ -138,8 +138,8 @@ func (m *Machine) isIdleAck(e *queuedLetter) bool {
 		slices.ContainsFunc(m.links, func(l *link) bool { return l.neighbour == e.Dest && m.isShared(l) })
 }
 
-// sumPause returns the pause between two values of a changing count (op.Sum). It is longer on a radio net, where every
-// station may be sending such counts.
+// sumPause returns the longest pause between two values of a changing count (op.Sum). It is longer on a radio net, where
+// every station may be sending such counts.
 func (m *Machine) sumPause(l *link) time.Duration {
 	if l.onNet {
 		return max(l.profile.pause(), netSumPause)

@@ -131,7 +131,7 @@ func (m *Machine) depart(l *link, e *queuedLetter) {
 		e.left, l.leftAt = departure{m.now, l.profile.Name, l.neighbour}, m.now
 		m.noteProgress(l)
 		if e.rank.class == op.Sum {
-			m.budget.sumsAt[topic{e.Dest, e.claim.Subject}] = m.now.Add(m.sumPause(l))
+			m.budget.sumLeft(topic{e.Dest, e.claim.Subject}, m.now, m.sumPause(l))
 		}
 	}
 	m.sentUnconfirmed(l, e)

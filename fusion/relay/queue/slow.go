@@ -100,7 +100,7 @@ func (m *Machine) pausedUntil(l *link, e *queuedLetter) time.Time {
 	case e.Kind == op.AckLetter && !e.flashOrAbove():
 		return l.ackPausedUntil
 	case e.rank.class == op.Sum:
-		return m.budget.sumsAt[topic{e.Dest, e.claim.Subject}]
+		return m.budget.sums[topic{e.Dest, e.claim.Subject}].next
 	}
 	return time.Time{}
 }
