@@ -188,7 +188,8 @@ func (l *list) addPerson(m state.Message, n fusion.Number) {
 		l.note(n, unreachable(obstacle))
 	case missed:
 		l.note(n, unreachable(reasonFor(devices)))
-	case l.foreign(n) && !m.Sign && l.isBehindThinLink(n.Site()): // their receipt waits for a fast link
+	case l.foreign(n) && l.isBehindThinLink(n.Site()) && (!m.Sign || l.live.Now-m.At < thinSignatureTimeout):
+		// A plain receipt waits for a fast link.
 		l.note(n, progress{state: Sent})
 	case l.foreign(n) && l.live.Now-m.At >= receiptTimeout:
 		l.note(n, unreachable(NoReceipt))

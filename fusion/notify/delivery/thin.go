@@ -67,8 +67,11 @@ func (r *Reader) sentAt(at state.Millis, item fusion.ID, s fusion.Site) progress
 }
 
 // thinReceiptTimeout is receiptTimeout for a site beyond a thin link, where we don't hear of a broken link. A Beidou
-// terminal sends its count of receipts only once in ten minutes.
+// terminal may send its count of receipts only once in ten minutes.
 const thinReceiptTimeout = state.Millis(15 * 60_000)
+
+// thinSignatureTimeout lets a message cross, and the second count of its signatures come back.
+const thinSignatureTimeout = state.Millis(5 * 60_000)
 
 // stageOf is 0 if an item depends on none of our thin links.
 func (r *Reader) stageOf(item fusion.ID, s fusion.Site) Stage {

@@ -51,3 +51,19 @@ func TestANewWarningIsNotCalledSentBeforeAThinLinksQueueHasIt(t *testing.T) {
 		t.Errorf("%+v, %v", got.Sites, err)
 	}
 }
+
+func TestASignatureGetsTimeToCrossAThinLink(t *testing.T) {
+	s := newSite(t)
+	s.enrol(2, "镇")
+	s.do(command.GroupShare, state.GroupSharing{Group: group, Sites: []fusion.Site{2}})
+	v := rulebook.Current.View(s)
+	m, _ := v.Message(s.post(true, group))
+	m.To = append(m.To, 20001) // as if the other site had introduced this person
+	for minutes, want := range map[state.Millis]int{2: 0, 6: 1} {
+		live := delivery.Live{Now: m.At + minutes*60_000, Thin: map[fusion.Site]bool{2: true},
+			Presence: func(fusion.Number) (e presence.Entry) { return e }}
+		if got, err := delivery.NewReader(v, live).Message(m); err != nil || got.People.Unreachable != want {
+			t.Errorf("after %d minutes: %+v, %v", minutes, got.People, err)
+		}
+	}
+}
