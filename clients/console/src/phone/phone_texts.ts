@@ -66,7 +66,7 @@ export const zh = {
     result: '结果：', says: (who: string) => `${who}：`, write: '在哪里？几个人？有伤吗？',
     words_wait: (text: string) => `还没发出：${text}`, words_sent: (text: string) => `已发出：${text}`,
     safe: '我已安全', unsafe: '再有危险，请按住“紧急”', remove: '误按，删除',
-    safety: { unsent: '“我已安全”还没发出', written: '“我已安全”已发给值班室', noted: '值班室已收到“我已安全”' },
+    safety: { unsent: '“我已安全”还没发出', written: '“我已安全”已发给值班室', noted: '本站值班室已收到“我已安全”' },
     own: '您本人的求救：', overdue: '还没有人接手。能打电话请拨打：',
     ended: '这部手机已停用。仍可按住“紧急”求救，但收不到回复。遇到危险也请拨打',
     ended_sent: (at: string) => `求救已于 ${at} 送到服务器。这部手机已停用，收不到回复，请同时拨打`,
@@ -281,7 +281,7 @@ export const en: typeof zh = {
     safe: 'I am safe', unsafe: 'In danger again? Hold SOS', remove: 'Delete SOS',
     safety: {
       unsent: '“I am safe” is not sent yet', written: '“I am safe” went to the duty room',
-      noted: 'The duty room has “I am safe”',
+      noted: 'Your duty room has “I am safe”',
     },
     overdue: 'Nobody has taken it yet. If you can, telephone:',
     ended: 'This phone is revoked. Holding SOS still calls for help, but no answer comes here. In danger, also telephone',
