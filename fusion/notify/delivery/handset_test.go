@@ -34,3 +34,20 @@ func TestAHandsetsSentTextIsToldFromAFailedOne(t *testing.T) {
 	s.receipt(id, sent, state.Delivered)
 	wantSummary(t, after(50_000), "unreachable false {2 0 0 1 0} failed:no_answer queued:only_radio")
 }
+
+func TestAPhotoIsNotDeliveredToADeviceThatShowsOnlyText(t *testing.T) {
+	const warden fusion.Number = 10002
+	s := newSite(t)
+	s.addMember(warden, "warden", state.PersonUnit)
+	id := s.post(false, group)
+	s.receipt(id, warden, state.Delivered)
+	v := rulebook.Current.View(s)
+	m, _ := v.Message(id)
+	m.Attachments = []state.Attachment{{Type: "image/jpeg"}}
+	live := delivery.Live{Now: m.At, Handsets: []fusion.Number{warden}, Presence: func(fusion.Number) (e presence.Entry) { return e }}
+	got, err := delivery.NewReader(v, live).Message(m)
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantSummary(t, got, "unreachable false {1 0 0 0 0} warden:only_text")
+}

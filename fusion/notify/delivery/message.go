@@ -237,6 +237,9 @@ func (l *list) addReceipt(m state.Message, x state.Receipt) {
 		x.Recipient = l.view.CurrentNumber(x.Recipient)
 		_, addressed = l.people[x.Recipient]
 	}
+	if p.state == Delivered && len(m.Attachments) > 0 && l.takesOnlyText(x.Recipient) {
+		p = unreachable(OnlyText)
+	}
 	occupant := l.unitOf(x.Steps[len(x.Steps)-1].By)
 	_, member := l.people[occupant]
 	if member {

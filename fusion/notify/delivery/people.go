@@ -61,6 +61,11 @@ func (r *Reader) readPosition(n fusion.Number) *person {
 	return &person{name: desk.Name, obstacle: r.person(occupant).obstacle, reachedVia: []fusion.Number{occupant}}
 }
 
+// takesOnlyText reports whether somebody has only a radio, a handset or a field terminal.
+func (r *Reader) takesOnlyText(n fusion.Number) bool {
+	return r.person(n).obstacle == Offline && r.contactOf(n).reason == OnlyRadio
+}
+
 // contactInfo says how somebody can be reached without a connected page.
 type contactInfo struct {
 	mobile    string

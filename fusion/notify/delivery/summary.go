@@ -26,6 +26,7 @@ const (
 	OnlyMobile    Reason = "only_mobile"    // there is only a number in the address book
 	OnlyTelephone Reason = "only_telephone" // an extension shows no text
 	OnlyRadio     Reason = "only_radio"     // a radio or a satellite handset, which hasn't confirmed anything
+	OnlyText      Reason = "only_text"      // such a device has the text, but takes no attachments
 	NoDevice      Reason = "no_device"
 	Vacant        Reason = "vacant" // nobody sits at the position
 	Revoked       Reason = "revoked"
@@ -80,7 +81,7 @@ func (r Reason) advice() Advice {
 	switch r {
 	case Offline, OnlyMobile, OnlyTelephone, Vacant, Expired, NoReport, NotOpened, AtPartner, PartnerAway:
 		return Call
-	case OnlyRadio:
+	case OnlyRadio, OnlyText:
 		return UseRadio
 	case NoReceipt, OtherSite, NotShared:
 		return CallSite

@@ -4,6 +4,7 @@ import { counted } from '../i18n/plural'
 export const zh = {
   reason: {
     offline: '不在线', only_mobile: '只有手机号，收不到消息', only_telephone: '只有话机，看不到文字', only_radio: '只有电台或卫星终端，没有回执',
+    only_text: '只收到文字，其终端收不到照片、语音等附件',
     no_device: '没有账号，也没有登记电话', vacant: '席位无人值守', revoked: '已停用', deleted: '已删除，请另行核实谁没收到', no_members: '组内没有其他人',
     not_opened: '终端在线，但本人还没有回应', not_signed: '该站点还没有人确认', at_partner: '需电话核实，协同单位没有回执',
     partner_away: '现在不在线，不确定对方是否看过',
@@ -56,6 +57,7 @@ export const en: typeof zh = {
   reason: {
     offline: 'offline', only_mobile: 'has only a mobile, which gets no messages', only_telephone: 'has only a telephone, which shows no text',
     only_radio: 'has only a radio or a satellite handset, and no receipt has come', other_site: 'at another site, which isn’t calling them', no_device: 'has no account and no telephone number',
+    only_text: 'has the text, but the device takes no attachments',
     vacant: 'the position is vacant', revoked: 'revoked', deleted: 'deleted, so it is unknown who is missing',
     not_shared: 'at another site, which doesn’t have this group',
     not_opened: 'the device is online, but its user has not responded', at_partner: 'a partner sends no receipts',

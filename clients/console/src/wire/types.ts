@@ -752,6 +752,7 @@ export type DeliveryReason =
     | 'only_mobile'
     | 'only_telephone'
     | 'only_radio'
+    | 'only_text'
     | 'no_device'
     | 'vacant'
     | 'revoked'
