@@ -103,3 +103,11 @@ func CheckSketch(data []byte) error {
 
 // MayHoldSketch is false if a letter surely has no sketch. It spares decoding, since thousands may come at once.
 func MayHoldSketch(letter []byte) bool { return bytes.Contains(letter, []byte(sketchMagic)) }
+
+// SketchPrecedence lets what somebody says in an emergency call cross a thin link before other speech and photos.
+func (b Burst) SketchPrecedence() fusion.Precedence {
+	if b.Emergency {
+		return min(b.Precedence, fusion.Flash)
+	}
+	return b.Precedence
+}

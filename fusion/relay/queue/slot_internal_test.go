@@ -76,6 +76,19 @@ func TestTheWaitCountsTheTextsForHandsets(t *testing.T) {
 	}
 }
 
+func TestABusyCardHasRoomForOneSketchOfFlashSpeech(t *testing.T) {
+	m, _, now := commandCard(1, 20)
+	m.links[0].heardAt = now
+	if routine, flash := m.Spare(2, fusion.Routine, time.Minute), m.Spare(2, fusion.Flash, time.Minute); routine > 0 || flash < 1625 {
+		t.Fatalf("%d octets for routine speech, and %d for flash", routine, flash)
+	}
+	m.cfg.Claim = func(Key) (op.Claim, error) { return op.Claim{Class: op.State, Sketch: true}, nil }
+	m.Handle(now, Offer{Letter{Key: opKey(0, 20), Op: fusion.ID{2}, Precedence: fusion.Flash, Size: 1625}})
+	if n := m.Spare(2, fusion.Flash, time.Minute); n > 0 {
+		t.Errorf("%d octets for a second one", n)
+	}
+}
+
 func TestALinkIsThroughWhenItsLastLetterIs(t *testing.T) {
 	m, _, _ := commandCard(3, 20)
 	last, _ := m.ThinWay(opKey(0, 19))

@@ -129,7 +129,8 @@ func (m *Machine) scheduleAcks(l *link, e *queuedLetter) {
 }
 
 // Spare returns the size of the largest op that an idle thin bearer could bring to a site within a time. It
-// returns 0 if there is no such bearer, or if contents reach the site another way.
+// returns 0 if there is no such bearer, or if contents reach the site another way. Flash speech doesn't wait for an
+// idle bearer, but only for the last such sketch.
 func (m *Machine) Spare(dest fusion.Site, p fusion.Precedence, within time.Duration) (largest int64) {
 	if m.reachedElsewhere[dest] || m.Reaches(dest, p) {
 		return 0
@@ -138,7 +139,7 @@ func (m *Machine) Spare(dest fusion.Site, p fusion.Precedence, within time.Durat
 		if l.neighbour != dest || l.profile.isFast() || l.profile.Lowest.Above(p) || !m.reachable(l) {
 			continue
 		}
-		if !m.isIdle(l) {
+		if !m.isIdle(l) && (p > fusion.Flash || l.hasSketchOf(p)) {
 			continue
 		}
 		octets := int64(within.Seconds() * float64(l.profile.Rate) / 8)
@@ -155,6 +156,13 @@ func (m *Machine) Spare(dest fusion.Site, p fusion.Precedence, within time.Durat
 
 // sparePackets are what an idle card has to spare: ten seconds of speech, if each has 229 octets.
 const sparePackets = 9
+
+// hasSketchOf reports whether a sketch of at least some precedence waits for a link.
+func (l *link) hasSketchOf(p fusion.Precedence) bool {
+	return slices.ContainsFunc(l.queue[lastLane], func(x queueEntry) bool {
+		return x.stillQueued() && x.letter.claim != nil && x.letter.claim.Sketch && x.letter.Precedence <= p
+	})
+}
 
 // isIdle reports whether nothing waits for a link's device.
 func (m *Machine) isIdle(l *link) bool {

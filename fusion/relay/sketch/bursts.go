@@ -80,7 +80,7 @@ func Run(ctx context.Context, cfg Config) error {
 }
 
 func (cfg *Config) sendSketch(ctx context.Context, d unheardBurst) (sent bool, err error) {
-	room := cfg.Spare(d.to, d.Precedence, cfg.Air)
+	room := cfg.Spare(d.to, d.SketchPrecedence(), cfg.Air)
 	if room < minOctets {
 		return false, nil
 	}
@@ -119,7 +119,7 @@ func (cfg *Config) unheard(now time.Time) (list []unheardBurst, err error) {
 		return nil
 	})
 	slices.SortStableFunc(list, func(a, b unheardBurst) int {
-		return cmp.Or(cmp.Compare(a.Precedence, b.Precedence), cmp.Compare(a.Start, b.Start))
+		return cmp.Or(cmp.Compare(a.SketchPrecedence(), b.SketchPrecedence()), cmp.Compare(a.Start, b.Start))
 	})
 	return list, err
 }

@@ -36,10 +36,10 @@ func sendSketch(c *apply.Change, x state.Sketch) error {
 	}
 	carriage.Sketched = true
 	c.Save(k, carriage)
+	state.SetIf(&b.Precedence, b.SketchPrecedence(), state.IsUpgraded(c))
 	about := sketchRef(b.ID)
 	c.Send(ledger.Letter{Op: op.Op{ID: c.OpID(about), Type: op.BurstSketched, Precedence: uint8(b.Precedence),
-		Exercise: b.Exercise,
-		Lifetime: sketchLife}, About: about, First: true},
+		Exercise: b.Exercise, Lifetime: sketchLife}, About: about, First: true},
 		state.SketchOp{Burst: b.ID, Heard: x.Heard, Data: x.Data}, []fusion.Site{x.Site})
 	return nil
 }
