@@ -9,5 +9,21 @@ if (typeof location !== 'undefined') Object.defineProperty(navigator, 'languages
 // Vue drops a bubbling event whose stamp isn't later than its handler, and tests click in the millisecond of drawing.
 Object.defineProperty(Event.prototype, '_vts', { value: Infinity, writable: true, configurable: true })
 
-// Vitest no longer answers for a file that has ended, so a component that still loads would stop the worker for a minute.
-afterAll(() => vi.dynamicImportSettled())
+// A page's timers end with it. Here they are Node's, and one that fired after its file had ended would find no document.
+const timers: unknown[] = []
+const stopTimer = clearTimeout
+for (const name of ['setTimeout', 'setInterval'] as const) {
+  const start = new Proxy(globalThis[name], {
+    apply(real, self, args) {
+      timers.push(Reflect.apply(real, self, args))
+      return timers.at(-1)
+    },
+  })
+  Object.assign(globalThis, { [name]: start })
+}
+
+afterAll(async () => {
+  // Vitest no longer answers for a file that has ended, so a component that still loads would stop the worker for a minute.
+  await vi.dynamicImportSettled()
+  for (const timer of timers) stopTimer(timer as number)
+})
