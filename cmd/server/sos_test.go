@@ -45,7 +45,8 @@ func newSOSScene(t *testing.T) *sosScene {
 	ctx, cancel := context.WithTimeout(t.Context(), 6*time.Minute)
 	t.Cleanup(cancel)
 	r := newRealSite(t)
-	n := r.StartFirstNodeWith("alerts:\n  duty_number: \"0577-67222222\"\n")
+	// Nobody reads the phone's text, so in a slow run the site would raise an alert of its own about that.
+	n := r.StartFirstNodeWith("alerts: {duty_number: \"0577-67222222\", plea: 1h, unread: 1h}\n")
 	s := &sosScene{t: t, ctx: ctx, site: r, admin: n.Session.Load(), desk: r.browse(t, n)}
 	groups, err := peer.List[state.Group](ctx, s.admin, "/groups")
 	s.must(err)
