@@ -129,8 +129,8 @@ func (m *Machine) scheduleAcks(l *link, e *queuedLetter) {
 }
 
 // Spare returns the size of the largest op that an idle thin bearer could bring to a site within a time. It
-// returns 0 if there is no such bearer, or if contents reach the site another way. Flash speech doesn't wait for an
-// idle bearer, but only for the last such sketch.
+// returns 0 if there is no such bearer, or if contents reach the site another way. A busy bearer still takes
+// flash speech, one sketch at a time.
 func (m *Machine) Spare(dest fusion.Site, p fusion.Precedence, within time.Duration) (largest int64) {
 	if m.reachedElsewhere[dest] || m.Reaches(dest, p) {
 		return 0

@@ -17,7 +17,7 @@ type Config struct {
 	Self fusion.Site
 	View func(func(*state.View) error) error
 	// Spare returns how many octets an idle thin bearer can carry to a site within a given time. It returns 0
-	// if the bearer is busy, or if a better route leads there.
+	// if the bearer is too busy for that precedence, or if a better route leads there.
 	Spare func(to fusion.Site, p fusion.Precedence, within time.Duration) int64
 	// Code encodes a burst, or as much of its beginning as fits into octets. heard is the encoded duration.
 	Code func(ctx context.Context, b state.Burst, octets int64) (data []byte, heard time.Duration, err error)
