@@ -13,6 +13,7 @@ type access struct {
 	rnd *rand.Rand
 
 	free     time.Time         // when the announced turns are over
+	reserved time.Time         // free is no earlier while the stations of a round answer
 	spread   time.Duration     // callers spread over this time after free
 	place    float64           // ours among the callers, 0 to 1
 	paused   time.Time         // start of the pause that we may call in
@@ -25,7 +26,7 @@ func urgent(level fusion.Precedence) bool { return level <= fusion.Flash }
 
 // keepOff leaves the frequency to others until free.
 func (a *access) keepOff(free time.Time) {
-	a.free, a.spread, a.place, a.paused = free, a.cfg.calls(callWindow), a.rnd.Float64(), time.Time{}
+	a.free, a.spread, a.place, a.paused = later(free, a.reserved), a.cfg.calls(callWindow), a.rnd.Float64(), time.Time{}
 }
 
 // goFirst lets the two ends of an exchange go on without a random wait.
@@ -39,8 +40,29 @@ func (a *access) failed(now time.Time) {
 	}
 }
 
+// prepareNextCall follows an unanswered call where calls are long, so that random ones would mostly collide again.
+func (s *Station) prepareNextCall() {
+	s.outbox.repeatOnce(s.asked) // the packet adds no time to the call
+	// A list of one station doesn't show our place, and a long one would keep the last station waiting for minutes.
+	if s.access.failures > 1 || len(s.peers) == 1 || len(s.peers) > maxSlots {
+		return
+	}
+	ahead := 0
+	for _, p := range s.peers {
+		ahead += int(bit(p != s.asked && p.address < s.cfg.Self))
+	}
+	s.access.spread = time.Duration(len(s.peers)) * s.cfg.exchange()
+	s.access.place = float64(ahead) / float64(len(s.peers))
+}
+
 // overhear follows a frame that gives us no turn. Its grant covers the answer, which we may not hear.
 func (a *access) overhear(now time.Time, f *frame) {
+	switch {
+	case len(f.slots) > 0: // we may miss the next poll, and mustn't call into its slots
+		a.reserved = now.Add(a.cfg.slots(2*len(f.slots)) + a.cfg.within(usualTurn))
+	case f.handover != back && !f.opening:
+		a.reserved = time.Time{}
+	}
 	switch f.handover {
 	case out:
 		a.keepOff(now)

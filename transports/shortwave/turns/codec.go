@@ -8,7 +8,7 @@ import (
 
 // An item's first octet is a packet's length, maxPacket plus a receipt's count, or one of the tags.
 const (
-	tagPadding = 0 // a waveform of fixed length fills the frame with zeros
+	tagEnd     = 0 // only the slots follow, or the zeros with which a waveform of fixed length fills the frame
 	maxPacket  = 240
 	maxNumbers = 14
 	tagHears   = 255
@@ -30,6 +30,22 @@ func appendAddress(b []byte, a Address) []byte { return append(b, byte(a>>16), b
 
 func readAddress(b []byte) Address { return Address(b[0])<<16 | Address(b[1])<<8 | Address(b[2]) }
 
+func appendList(b []byte, list []Address) []byte {
+	b = append(b, byte(len(list)))
+	for _, a := range list {
+		b = appendAddress(b, a)
+	}
+	return b
+}
+
+func readList(b []byte) []Address {
+	list := []Address{}
+	for ; len(b) > 0; b = b[addressSize:] {
+		list = append(list, readAddress(b))
+	}
+	return list
+}
+
 func (f *frame) encode() []byte {
 	b := appendAddress([]byte{
 		byte(f.handover)<<5 | byte(f.grant)<<2 | bit(f.heardPeer)<<1 | bit(f.crowded),
@@ -42,10 +58,10 @@ func (f *frame) encode() []byte {
 		b = append(appendAddress(append(b, byte(len(p.data)), p.number), p.to), p.data...)
 	}
 	if f.hears != nil {
-		b = append(b, tagHears, byte(len(f.hears)))
-		for _, a := range f.hears {
-			b = appendAddress(b, a)
-		}
+		b = appendList(append(b, tagHears), f.hears)
+	}
+	if len(f.slots) > 0 {
+		b = appendList(append(b, tagEnd), f.slots)
 	}
 	return b
 }
@@ -60,7 +76,7 @@ func decode(b []byte) (*frame, error) {
 	if f.handover > out || f.wants > nothing {
 		return nil, errFrame
 	}
-	for b = b[headSize:]; len(b) > 0 && b[0] != tagPadding; {
+	for b = b[headSize:]; len(b) > 0 && b[0] != tagEnd; {
 		n := itemSize(b)
 		if n > len(b) {
 			return nil, ErrCut
@@ -68,7 +84,22 @@ func decode(b []byte) (*frame, error) {
 		f.readItem(b[:n:n])
 		b = b[n:]
 	}
+	if f.handover == poll && f.peer == All && len(b) >= slotsHead {
+		return f, f.readSlots(int(b[1]), b[slotsHead:])
+	}
 	return f, nil
+}
+
+func (f *frame) readSlots(count int, b []byte) error {
+	switch {
+	case count > maxSlots:
+		return errFrame
+	case len(b) < count*addressSize:
+		return ErrCut
+	case count > 0:
+		f.slots = readList(b[:count*addressSize])
+	}
+	return nil
 }
 
 func itemSize(b []byte) int {
@@ -90,9 +121,6 @@ func (f *frame) readItem(b []byte) {
 	case b[0] != tagHears:
 		f.receipts = append(f.receipts, receipt{sender: readAddress(b[1:]), numbers: b[receiptHead:]})
 	default:
-		f.hears = []Address{}
-		for b = b[hearsHead:]; len(b) > 0; b = b[addressSize:] {
-			f.hears = append(f.hears, readAddress(b))
-		}
+		f.hears = readList(b[hearsHead:])
 	}
 }

@@ -46,6 +46,17 @@ func (c Config) frames(n int) time.Duration { return time.Duration(n) * c.usual(
 
 func (c Config) calls(n int) time.Duration { return time.Duration(n) * c.usual(headSize) }
 
+// slotsPay reports whether a poll takes longer than half a full frame, and than the gap between two slots.
+func (c Config) slotsPay() bool { return c.AirTime(headSize) > max(c.AirTime(c.Frame)/2, c.Delay) }
+
+// slot includes the modem's wait before the frame, so that it rarely overlaps the next one.
+func (c Config) slot() time.Duration { return c.AirTime(c.Frame) + c.Delay }
+
+func (c Config) slots(n int) time.Duration { return time.Duration(n) * c.slot() }
+
+// exchange is how long a full frame and its answer take.
+func (c Config) exchange() time.Duration { return c.frames(2) + answerAfter + c.Delay/2 }
+
 // within is the time by which n frames have arrived, if they come at all. A KISS modem reports no carrier.
 func (c Config) within(n int) time.Duration { return c.frames(n) + answerAfter + 2*c.Delay }
 

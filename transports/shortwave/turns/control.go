@@ -30,13 +30,18 @@ func (s *Station) queue(now time.Time) []*peer {
 	queue := slices.DeleteFunc(slices.Clone(s.peers), func(p *peer) bool {
 		return p.rests(now) || s.business(p) == nothing
 	})
-	yields := func(p *peer) byte { return bit(s.roll.leads(now) && s.roll.claim(p) > s.business(p)) }
+	yields := func(p *peer) byte { return bit(s.yields(now, p)) }
 	silence := func(p *peer) int { return p.misses * int(bit(s.turn.opening && p.silent)) }
 	slices.SortStableFunc(queue, func(a, b *peer) int {
 		return cmp.Or(cmp.Compare(s.business(a), s.business(b)), cmp.Compare(yields(a), yields(b)),
 			cmp.Compare(silence(a), silence(b)), a.offered.Compare(b.offered), cmp.Compare(a.wants, b.wants))
 	})
 	return queue
+}
+
+// yields reports whether a station goes after the callers, since only our own packets are a reason for its turn.
+func (s *Station) yields(now time.Time, p *peer) bool {
+	return s.roll.leads(now) && s.roll.claim(p) > s.business(p)
 }
 
 func (s *Station) alone(now time.Time) bool {
@@ -66,6 +71,8 @@ func (s *Station) handOver(now time.Time, f *frame) *peer {
 		f.handover = out
 	case s.pauseIsDue(now):
 		f.handover = pause
+	case s.offerSlots(now, f, queue):
+		return nil
 	default:
 		s.offerTurn(now, f, queue[0], len(queue) == 1)
 		return queue[0]
@@ -92,10 +99,7 @@ func (s *Station) offerTurn(now time.Time, f *frame, p *peer, only bool) {
 	if len(f.packets) == 0 || f.crowded { // we ask for receipts, and need another turn if a packet was lost
 		f.wants = min(f.wants, s.outbox.levelFor(p))
 	}
-	s.asked, s.roll.polled, p.offered = p, nil, now
-	if s.roll.includes(p) {
-		s.roll.polled = p
-	}
+	s.asked, s.roll.polling, p.offered = p, s.roll.includes(p), now
 }
 
 // afterFrame enters the phase that our frame has announced. The frame will be over at about end.
@@ -107,6 +111,7 @@ func (s *Station) afterFrame(end time.Time, f *frame) {
 	case poll, pass:
 		// The modem's waits add up over a turn, and a pause is waited out before its callers are answered.
 		start := later(end, s.access.paused.Add(s.cfg.calls(pauseWindow+1)))
+		start = start.Add(s.cfg.slots(max(len(f.slots)-1, 0)))
 		s.phase, s.until = awaiting, start.Add(s.cfg.within(1)+time.Duration(f.index)*s.cfg.Delay/4)
 		s.access.told = f.wants
 		if s.turn.opening {

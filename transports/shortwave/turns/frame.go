@@ -2,6 +2,7 @@ package turns
 
 import (
 	"hash/crc32"
+	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
 )
@@ -44,6 +45,7 @@ type frame struct {
 	packets  []numbered
 	receipts []receipt
 	hears    []Address // nil: not said
+	slots    []Address // the stations that a poll for All names
 }
 
 type numbered struct {
@@ -64,9 +66,13 @@ const (
 	packetHead  = 2 + addressSize
 	receiptHead = 1 + addressSize
 	hearsHead   = 2
+	slotsHead   = 2
 	// Overhead is how much larger a frame is than the largest packet. It leaves room to confirm two packets.
 	Overhead = headSize + packetHead + receiptHead + 2
 )
+
+// addresses reports whether the frame's handover is for a station.
+func (f *frame) addresses(a Address) bool { return f.peer == a || slices.Contains(f.slots, a) }
 
 func (f *frame) size() int {
 	n := headSize
@@ -78,6 +84,9 @@ func (f *frame) size() int {
 	}
 	if f.hears != nil {
 		n += hearsHead + addressSize*len(f.hears)
+	}
+	if len(f.slots) > 0 {
+		n += slotsHead + addressSize*len(f.slots)
 	}
 	return n
 }

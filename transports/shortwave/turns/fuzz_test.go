@@ -2,6 +2,7 @@ package turns
 
 import (
 	"bytes"
+	"errors"
 	"reflect"
 	"testing"
 	"time"
@@ -21,7 +22,22 @@ func TestFrameLayoutStays(t *testing.T) {
 	}
 }
 
+const samplePoll = "\x3c\xa2\x00\x00\x00" + "\xf1\x00\x00\x02\x07" + "\x00\x02\x00\x00\x02\x00\x00\x01"
+
+func TestLayoutOfSlotsStays(t *testing.T) {
+	want := &frame{handover: poll, grant: longTurn, wants: nothing, urgentOnly: true,
+		receipts: []receipt{{2, []byte{7}}}, slots: []Address{2, 1}}
+	if got, err := decode([]byte(samplePoll + "\x00\x00")); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("%+v, %v", got, err)
+	}
+	if _, err := decode([]byte(samplePoll[:len(samplePoll)-1])); !errors.Is(err, ErrCut) {
+		t.Errorf("a cut list: %v", err)
+	}
+}
+
 func FuzzDecode(f *testing.F) {
+	f.Add([]byte(samplePoll))
+	f.Add([]byte(samplePoll[:headSize] + "\x00\xff\x01"))
 	f.Add([]byte(sampleFrame))
 	f.Fuzz(func(t *testing.T, octets []byte) {
 		first, err := decode(octets)
@@ -36,9 +52,16 @@ func FuzzDecode(f *testing.F) {
 }
 
 func FuzzNetOutlivesForgedFrames(f *testing.F) {
-	f.Add([]byte("\x04" + sampleFrame + "|\x18\x5d\x01\x00\x00\x01|\x21\x1c\x00\x00\x00\x02"))
-	f.Fuzz(func(t *testing.T, script []byte) {
-		s := newSim(open(3), 1)
+	for _, fixedLength := range []bool{false, true} {
+		f.Add([]byte("\x04"+sampleFrame+"|\x18\x5d\x01\x00\x00\x01|\x21\x1c\x00\x00\x00\x02"), fixedLength)
+		f.Add([]byte("\x26"+samplePoll+"|\x07"+samplePoll+"|\x44\x70\x22\x00\x00\x01"), fixedLength)
+	}
+	f.Fuzz(func(t *testing.T, script []byte, fixedLength bool) {
+		c := open(3)
+		if fixedLength {
+			c = c.fixedLength()
+		}
+		s := newSim(c, 1)
 		s.send(county, everyone, fusion.Flash, 300)
 		s.send(1, county, fusion.Routine, 300)
 		for step := range bytes.SplitSeq(script, []byte("|")) {

@@ -9,7 +9,8 @@ import (
 
 // This file handles the frames that we hear. Each has a handover, which says who transmits next: the sender (more), the
 // addressed station for one turn (poll) or in control (pass), the station that polled (back), any caller (pause), or
-// nobody (out). A "call" is an opening frame: one that is sent without having been given a turn.
+// nobody (out). A "call" is an opening frame: one that is sent without having been given a turn. For polls that name
+// several stations, see slots.go.
 
 // Hear takes a frame of another station, and returns its new packets for us. They share the frame's memory.
 // We keep quiet during the turns of a station that isn't in Config.Others, but don't answer it.
@@ -25,6 +26,7 @@ func (s *Station) Hear(now time.Time, from Address, octets []byte) (packets [][]
 		packets = s.receive(now, p, f)
 		s.learnHearing(now, p, f)
 		s.learnWants(now, p, f)
+		p.learnRelease(f)
 	}
 	if s.turn.draft == nil { // once our next frame is loaded, it goes out whatever we hear
 		s.noteIdleTime(now)
@@ -34,7 +36,7 @@ func (s *Station) Hear(now time.Time, from Address, octets []byte) (packets [][]
 }
 
 func (s *Station) receive(now time.Time, p *peer, f *frame) (packets [][]byte) {
-	hasReturned, pollsUs := p.misses > 0, f.peer == s.cfg.Self && f.handover == poll
+	hasReturned, pollsUs := p.misses > 0, f.addresses(s.cfg.Self) && f.handover == poll
 	if hasReturned || pollsUs {
 		p.restUntil = time.Time{} // we may try the station again at once
 	}
@@ -71,7 +73,10 @@ func (s *Station) learnWants(now time.Time, p *peer, f *frame) {
 		p.frames = 0
 	}
 	p.wants = nothing
-	if f.peer != s.cfg.Self {
+	if f.wants == nothing {
+		p.fullSlots = 0
+	}
+	if !f.addresses(s.cfg.Self) {
 		return
 	}
 	if f.handover == more || f.handover == pass || f.handover == back { // otherwise it needs no turn from us
@@ -86,6 +91,9 @@ func (s *Station) learnWants(now time.Time, p *peer, f *frame) {
 	}
 	if f.opening && f.handover == pass {
 		s.roll.call(now, p, f)
+		if s.slotted && len(f.packets) > 0 { // the call was as good as a slot, so other stations go first
+			p.offered, p.served = now, now
+		}
 	}
 }
 
@@ -95,9 +103,13 @@ func (s *Station) follow(now time.Time, p *peer, f *frame) {
 	// The station that we gave the turn may have sent a call at the same time, without having heard us. That call
 	// counts as its answer only if our own frame was a call too.
 	crossedOurPoll := f.opening && !s.turn.opening
-	answer := s.phase == awaiting && p == s.asked && !crossedOurPoll
+	answer := s.phase == awaiting && p != nil && p == s.asked && !crossedOurPoll
 	s.access.overhear(now, f)
 	switch {
+	case s.inRound() && (f.handover == back || f.opening): // the slots go on, since not all stations have heard this
+		s.hearInRound(now, p, f)
+	case p != nil && slices.Contains(f.slots, s.cfg.Self):
+		s.awaitSlot(now, p, f)
 	case answer && f.handover == more: // wait for the rest of the answer
 		s.until = now.Add(s.cfg.within(min(f.grant, shortTurn)))
 	case forUs && f.handover == poll: // we have one turn, and then hand back
@@ -107,13 +119,13 @@ func (s *Station) follow(now time.Time, p *peer, f *frame) {
 	case forUs && (f.handover == pass || f.handover == back) && (answer || s.phase == listening): // we are in control
 		if answer {
 			p.served = now
-			s.roll.answered(now, p, len(f.packets) > 0 || f.index > 0)
+			s.roll.answered(now, len(f.packets) > 0 || f.index > 0, 1)
 		}
 		s.control(now.Add(answerAfter), p, f.grant)
 		s.spare, s.access.failures = min(s.spare+1, silentAfter), 0
 	case f.peer == s.cfg.Self && !answer && s.phase != listening:
 		// A caller has broken in. It gets its turn later, but its carrier may have delayed the awaited answer.
-		if s.phase == awaiting && now.Sub(s.asked.offered) < s.cfg.within(usualTurn) {
+		if s.phase == awaiting && s.asked != nil && now.Sub(s.asked.offered) < s.cfg.within(usualTurn) {
 			s.until = later(s.until, now.Add(s.cfg.within(1)))
 		}
 	case forUs && f.handover == out: // our partner has finished, so we may call before the others

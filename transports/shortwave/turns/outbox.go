@@ -109,6 +109,13 @@ func (w *window) settle(station *peer, match func(*Packet) bool) {
 	w.expire(time.Time{})
 }
 
+// repeatOnce queues again what has gone to a station only once. Further transmissions are kept for known losses.
+func (w *window) repeatOnce(station *peer) {
+	for p := range w.packets.All() {
+		p.unsent = p.unsent || p.receiver == station && p.transmissions == 1
+	}
+}
+
 // repeatFor queues again what a station has left unconfirmed in its turn.
 func (w *window) repeatFor(station *peer) {
 	w.settle(station, func(p *Packet) bool { return p.transmissions >= maxTransmissions })

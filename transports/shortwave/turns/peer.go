@@ -16,6 +16,7 @@ const (
 type peer struct {
 	address Address
 	inbox   inbox
+	release release
 
 	heard      time.Time
 	heardUs    time.Time             // when it last showed that it hears us
@@ -26,6 +27,7 @@ type peer struct {
 	offered   time.Time         // when we last gave it a turn
 	served    time.Time         // when it last finished such a turn
 	frames    int               // heard of its present turn
+	fullSlots int               // slots in a row after which it had more to send
 	misses    int               // turns that it left unused since we last heard it
 	unheard   int               // our turns about packets for it since heardUs
 	silent    bool
@@ -38,7 +40,6 @@ func (p *peer) hearsUs(now time.Time) { p.heardUs, p.unheard, p.silent = now, 0,
 
 // missed notes that a station hasn't used its turn, or hasn't finished it.
 func (s *Station) missed(now time.Time, p *peer) {
-	s.roll.answered(now, p, p.frames > 0)
 	if p.frames == 0 {
 		p.misses++
 	}

@@ -9,6 +9,9 @@ import (
 // rollCredit is how many polls may bring nothing before a roll call ends. Each one that brings packets adds one.
 const rollCredit = 3
 
+// rollMisses is how many polls a station may miss before roll calls leave it out.
+const rollMisses = 5
+
 // rollCall polls stations that haven't asked for a turn, because their calls may have collided.
 type rollCall struct {
 	lead      time.Duration // how long callers go first after one has sent packets
@@ -18,16 +21,16 @@ type rollCall struct {
 	began     time.Time
 	level     fusion.Precedence
 	credit    int
-	polled    *peer     // the station that has the turn as part of the roll call
+	polling   bool      // the present turn or round is part of the roll call
 	leadUntil time.Time // until then callers go before our packets for all, and before receipts
 }
 
 // call notes a caller. Others may be calling too if it had to try again, or if it isn't the first.
 func (r *rollCall) call(now time.Time, p *peer, f *frame) {
-	if f.wants == nothing {
+	if f.wants == nothing && len(f.packets) == 0 {
 		return
 	}
-	if f.crowded || p != r.caller && now.Sub(r.called) < r.lead/4 {
+	if f.wants != nothing && (f.crowded || p != r.caller && now.Sub(r.called) < r.lead/4) {
 		r.crowd(now, f.wants)
 	}
 	r.caller, r.called = p, now
@@ -56,7 +59,7 @@ func (r *rollCall) sample(now time.Time, level fusion.Precedence) {
 func (r *rollCall) leads(now time.Time) bool { return now.Before(r.leadUntil) }
 
 func (r *rollCall) includes(p *peer) bool {
-	return r.credit > 0 && !p.served.After(r.began) && p.misses < silentAfter && !p.silent
+	return r.credit > 0 && p.served.Before(r.began) && p.misses < rollMisses && !p.silent
 }
 
 // claim returns the level at which a station wants a turn, or may want one.
@@ -67,16 +70,24 @@ func (r *rollCall) claim(p *peer) fusion.Precedence {
 	return p.wants
 }
 
-func (r *rollCall) answered(now time.Time, p *peer, withPackets bool) {
-	if withPackets && r.leads(now) && now.Sub(r.began) < r.longest {
-		r.leadUntil = now.Add(r.lead)
+// prolong lets callers that still go first do so for at least d more.
+func (r *rollCall) prolong(now time.Time, d time.Duration) {
+	if r.leads(now) && now.Sub(r.began) < r.longest {
+		r.leadUntil = later(r.leadUntil, now.Add(d))
+	}
+}
+
+// answered notes the end of a turn, or of a round of several.
+func (r *rollCall) answered(now time.Time, withPackets bool, turns int) {
+	if withPackets {
+		r.prolong(now, r.lead)
 	}
 	switch {
-	case p != r.polled:
+	case !r.polling:
 	case withPackets:
 		r.credit = max(r.credit+1, rollCredit)
 	default:
-		r.credit--
+		r.credit -= turns
 	}
-	r.polled = nil
+	r.polling = false
 }

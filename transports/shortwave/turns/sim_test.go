@@ -19,8 +19,9 @@ const (
 // setup describes a simulated net. Station i has the address i+1.
 type setup struct {
 	hf.ChannelConfig
-	hidden     bool // townships hear only the county
-	countyOnly bool // townships list only the county
+	hidden     bool  // townships hear only the county
+	countyOnly bool  // townships list only the county
+	release04  []int // stations of that release
 }
 
 // sim runs stations on a modelled frequency. The same seed gives the same run.
@@ -70,6 +71,9 @@ func (s *sim) restart(i int) {
 		}
 	}
 	s.stations[i] = New(cfg, s.rnd)
+	if slices.Contains(s.release04, i) {
+		s.stations[i].slotted = false
+	}
 }
 
 func (s *sim) send(from, to int, level fusion.Precedence, octets int) *letter {
@@ -129,6 +133,9 @@ func (s *sim) step(i int, station *Station) time.Time {
 	if len(octets) > simFrame {
 		panic("the frame is too large")
 	}
+	if slices.Contains(s.release04, i) {
+		octets = asWrittenBy04(octets)
+	}
 	s.Send(s.now, i, append(make([]byte, ax25Head), octets...))
 	return s.now.Add(length)
 }
@@ -137,7 +144,11 @@ func (s *sim) deliver(r hf.Reception) {
 	if s.stations[r.To] == nil {
 		return
 	}
-	packets, err := s.stations[r.To].Hear(s.now, Address(r.From+1), r.Frame[ax25Head:])
+	octets := r.Frame[ax25Head:]
+	if slices.Contains(s.release04, r.To) {
+		octets = asReadBy04(octets)
+	}
+	packets, err := s.stations[r.To].Hear(s.now, Address(r.From+1), octets)
 	if err != nil {
 		panic(err)
 	}

@@ -12,23 +12,25 @@ type phase uint8
 const (
 	listening phase = iota // the frequency is free, or another station is in control
 	sending                // it is our turn
-	awaiting               // we have given a station the turn
+	awaiting               // we have given a station the turn, or several their slots
 	pausing                // we are in control, and listen for callers
 )
 
 // Station is one station's part in the net. It isn't safe for concurrent use.
 type Station struct {
-	cfg    Config
-	peers  []*peer
-	outbox window
-	access access
-	roll   rollCall
-	said   statement
+	cfg     Config
+	slotted bool // we poll several stations at once
+	peers   []*peer
+	outbox  window
+	access  access
+	roll    rollCall
+	said    statement
 
 	phase     phase
 	until     time.Time // sending: when the next frame is due; awaiting, pausing: when that ends
 	turn      turn      // ours, the present or last one
-	asked     *peer     // whose turn we await
+	asked     *peer     // whose turn we await; nil in a round
+	round     round
 	spare     int       // how many more polls may go unanswered before we give up control
 	busySince time.Time // when callers last had a chance
 	stranger  time.Time // when an unlisted station was last heard
@@ -36,7 +38,7 @@ type Station struct {
 
 // New returns a station that has heard nothing yet.
 func New(cfg Config, rnd *rand.Rand) *Station {
-	s := &Station{cfg: cfg, access: access{cfg: cfg, rnd: rnd, told: nothing}}
+	s := &Station{cfg: cfg, slotted: cfg.slotsPay(), access: access{cfg: cfg, rnd: rnd, told: nothing}}
 	s.roll.lead, s.roll.longest = cfg.frames(reportsLead), cfg.frames(usualTurn*len(cfg.Others))
 	s.outbox.number = byte(rnd.Uint32()) // receipts from before a restart shouldn't fit
 	for _, a := range cfg.Others {
@@ -92,14 +94,23 @@ func (s *Station) Due(now time.Time) (due bool, next time.Time) {
 func (s *Station) timeOut(now time.Time) {
 	switch s.phase {
 	case sending:
-		if now.Sub(s.until) > s.cfg.within(1) { // speech or tuning has held us up, and the others have moved on
+		limit := s.cfg.within(1)
+		if s.turn.inSlot {
+			limit = s.cfg.Delay
+		}
+		if now.Sub(s.until) > limit { // speech or tuning has held us up, and the others have moved on
 			s.phase = listening
 		}
 	case pausing:
 		s.busySince = now
 		s.control(now, nil, usualTurn)
 	case awaiting:
-		s.missed(now, s.asked)
+		if s.inRound() {
+			s.endRound(now)
+		} else {
+			s.roll.answered(now, s.asked.frames > 0, 1)
+			s.missed(now, s.asked)
+		}
 		if s.spare > 0 {
 			s.spare--
 			s.control(now, nil, usualTurn)
@@ -107,6 +118,9 @@ func (s *Station) timeOut(now time.Time) {
 		}
 		s.phase = listening
 		s.access.failed(now)
+		if s.slotted && s.turn.opening {
+			s.prepareNextCall()
+		}
 	}
 }
 

@@ -80,13 +80,16 @@ func down(s *sim) time.Duration {
 	})
 }
 
-func up(s *sim) time.Duration {
+// up lets all townships report at once, in two packets each.
+func up(s *sim) time.Duration { return report(s, 110) }
+
+func report(s *sim, leastOctets int) time.Duration {
 	s.actAsRelay()
 	began := s.now
 	var reports []*letter
 	for i := 1; i < s.Stations; i++ {
 		if s.stations[i] != nil {
-			reports = append(reports, s.send(i, county, fusion.Flash, 110+s.rnd.IntN(21)))
+			reports = append(reports, s.send(i, county, fusion.Flash, leastOctets+s.rnd.IntN(21)))
 			s.wait(time.Duration(s.rnd.IntN(1000/s.Stations)) * time.Millisecond)
 		}
 	}
@@ -106,7 +109,12 @@ func TestFlashCrossesTheNetInTime(t *testing.T) {
 		{"open with short lists", open(7).shortLists(), 15, 85},
 		{"loss", hidden(7).lossy(), 90, 240},
 		{"fades", hidden(7).fading(), 90, 300},
-		{"fixed length", hidden(7).fixedLength(), 15, 240},
+		{"fixed length", hidden(7).fixedLength(), 15, 100},
+		{"fixed length with loss", hidden(7).fixedLength().lossy(), 150, 180},
+		{"fixed length with fades", hidden(7).fixedLength().fading(), 150, 300},
+		{"fixed length and open", open(7).fixedLength(), 15, 120},
+		{"fixed length with short lists", hidden(7).fixedLength().shortLists(), 15, 180},
+		{"twenty of fixed length", hidden(20).fixedLength(), 15, 600},
 		{"twenty", open(20), 15, 240},
 		{"twenty hidden", hidden(20), 15, 240},
 		{"twenty with loss", hidden(20).lossy(), 300, 600},

@@ -9,6 +9,7 @@ type turn struct {
 	sent       int
 	opening    bool // nobody has given us this turn, so it may collide
 	polled     bool // from stays in control
+	inSlot     bool // other stations answer the same poll
 	urgentOnly bool
 	draft      *frame // between Load and Frame
 }
@@ -102,6 +103,7 @@ func (s *Station) Frame(now time.Time) ([]byte, time.Duration) {
 	if !s.turn.opening {
 		s.sayHearing(now, f)
 	}
+	f.markRelease()
 	s.turn.draft = nil
 	octets := f.encode()
 	length := s.cfg.usual(len(octets))
