@@ -25,6 +25,10 @@ func (s *alertRoutes) subject() subject {
 			{pattern: "GET /alerts", handler: answer(s.listAlerts), query: "open limit cursor q",
 				summary: "Alerts, the newest first. `open=1` gives those that aren't cleared: all at once, or in " +
 					"pages if you begin with `cursor=0`."},
+			{pattern: "GET /untold-takings", handler: listOf(s, (*state.View).UntoldTakings, (*visibility).SeesAlert, nil),
+				canWait: true,
+				summary: "The other sites' alerts that were taken here, as long as the caller's site has no fast link " +
+					"and hasn't acknowledged that news."},
 			{pattern: "POST /alerts", handler: withKey(s, s.raiseAlert), guard: loggedIn, limit: 32 << 10,
 				summary: "Raise an emergency alert. An invalid group, location or text is left out. Further alerts " +
 					"of one phone or user are added to its open alert, which is the reply."},

@@ -182,6 +182,8 @@ var operationIDs = map[string]string{
 	"POST /warnings":                     "issueWarning",
 	"POST /warnings/import":              "importWarnings",
 	"POST /ways":                         "previewWays",
+	"POST /ways/order":                   "previewOrderWays",
+	"POST /ways/warning":                 "previewWarningWays",
 	"GET /ways/{id}":                     "listWays",
 	"POST /whep/{id}":                    "watchByWhep",
 	"POST /whip":                         "publishByWhip",

@@ -3,15 +3,19 @@ package api
 import (
 	"cmp"
 	"context"
+	"math"
 	"net/http"
 	"slices"
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch"
+	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/notify/delivery"
+	"github.com/guantong-net/guantong/fusion/notify/order"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/clock"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
@@ -19,6 +23,7 @@ import (
 type ThinLinks interface {
 	Line(context.Context) wire.ThinLine // with an entry for each letter
 	Preview(context.Context, state.Message) ([]wire.ThinWay, error)
+	PreviewCommands(context.Context, []command.Command) ([]wire.ThinWay, error)
 	Stages(context.Context) map[delivery.Letter]delivery.Stage
 }
 
@@ -36,8 +41,16 @@ func (s *thinRoutes) subject() subject {
 			{pattern: "POST /ways", handler: withReader(s.previewWays), limit: messageBody, canWait: true,
 				summary: "The thin links that a message would need if you sent it now, with its place in line and " +
 					"its wait. It sends nothing. The list is empty on fast links."},
+			{pattern: "POST /ways/order", handler: withBody(s.previewOrderWays), right: identity.TalkAnywhere,
+				limit: 32 << 10, canWait: true,
+				summary: "The thin links that an order would need if you gave it now, with its wait. It sends nothing."},
+			{pattern: "POST /ways/warning", handler: withBody(s.previewWarningWays), right: identity.Warn,
+				limit: draftBody, query: "updates", canWait: true,
+				summary: "The thin links that a warning would need if you issued it now, with its wait. It sends " +
+					"nothing. `updates=ID` words it as an update of that warning."},
 			{pattern: "GET /ways/{id}", handler: withID(s.listWays), canWait: true,
-				summary: "The thin links on which a message or an alert waits, or has had no answer yet."},
+				summary: "The thin links on which a message, an alert, a warning or a burst waits, or has had no " +
+					"answer yet. An order's message stands for the whole order."},
 			{pattern: "GET /thin-line", handler: answer(s.getThinLine), right: identity.TalkAnywhere,
 				summary: "What waits for this site's thin links, or for an answer by them."},
 			{pattern: "PUT /thin-line/{id}", handler: withIDBody(s.moveThinItem),
@@ -70,19 +83,67 @@ func (s *thinRoutes) previewWays(r *http.Request, read bodyReader[wire.WayReques
 	return waysPage(ways), err
 }
 
-func (s *thinRoutes) listWays(r *http.Request, id fusion.ID) (page[wire.ThinWay], error) {
-	seesAlert, err := viewAs(s, actorOf(r), func(v *state.View, vis *visibility) (bool, error) {
-		a, err := v.Alert(id)
-		return err == nil && vis.SeesAlert(a), nil
+func (s *thinRoutes) previewOrderWays(r *http.Request, q orderRequest) (none page[wire.ThinWay], _ error) {
+	text, err := state.OrderText(q.Text)
+	if err != nil {
+		return none, err
+	}
+	x := state.RollCall{ID: s.newID(), Start: msOf(s.now()), Groups: q.allGroups(), Order: text}
+	commands, err := view(s, func(v *state.View) ([]command.Command, error) {
+		return order.Draft(v, actorOf(r).AtSwitchboard(), x, q.Also)
 	})
+	if err != nil {
+		return none, err
+	}
+	ways, err := s.thinLinks.PreviewCommands(r.Context(), commands)
+	return waysPage(ways), err
+}
+
+func (s *thinRoutes) previewWarningWays(r *http.Request, d notify.WarningDraft) (none page[wire.ThinWay], _ error) {
+	add, err := view(s, func(v *state.View) (command.Command, error) {
+		n, err := previewedNotice(&s.base, r, v, d)
+		if err != nil {
+			return command.Command{}, err
+		}
+		at := s.now().UnixMilli()
+		return command.New(command.NoticeAdd, s.newID(), uint64(clock.At(at)), at, actorOf(r).User.Name, n)
+	})
+	if err != nil {
+		return none, err
+	}
+	ways, err := s.thinLinks.PreviewCommands(r.Context(), []command.Command{add})
+	return waysPage(ways), err
+}
+
+func (s *thinRoutes) listWays(r *http.Request, id fusion.ID) (none page[wire.ThinWay], _ error) {
+	var m state.Message
+	isAlert := false
+	_, err := viewAs(s, actorOf(r), func(v *state.View, vis *visibility) (_ empty, err error) {
+		a, alertErr := v.Alert(id)
+		_, noticeErr := v.Notice(id)
+		_, burstErr := visibleBurst(v, vis, id)
+		isAlert = alertErr == nil && vis.SeesAlert(a)
+		if isWarning := noticeErr == nil && vis.SeesAll(); !isAlert && !isWarning && burstErr != nil {
+			m, err = vis.Message(v, id)
+		}
+		return empty{}, err
+	})
+	if err != nil {
+		return none, err
+	}
 	var ways []wire.ThinWay
-	if seesAlert {
+	if m.ID.IsZero() || !m.Order.IsZero() { // only a plain message's carriages tell all
 		for _, x := range s.thinLinks.Line(r.Context()).Items {
 			if x.Object == id {
 				ways = append(ways, x.Way)
 			}
 		}
-		return waysPage(ways), err
+	}
+	if !isAlert { // an alert has arrived with its first letter, and anything else with its last
+		slices.SortStableFunc(ways, func(a, b wire.ThinWay) int { return cmp.Compare(lateness(b), lateness(a)) })
+	}
+	if m.ID.IsZero() {
+		return waysPage(ways), nil
 	}
 	carriages, err := s.carriages.ofMessage(r, id)
 	for _, c := range carriages.Items {
@@ -91,6 +152,14 @@ func (s *thinRoutes) listWays(r *http.Request, id fusion.ID) (page[wire.ThinWay]
 		}
 	}
 	return waysPage(ways), err
+}
+
+// lateness is greater for a letter that will arrive later. One that hasn't left and has no wait may never arrive.
+func lateness(w wire.ThinWay) int64 {
+	if w.Left != 0 {
+		return 0
+	}
+	return cmp.Or(w.Wait, math.MaxInt64)
 }
 
 // waysPage names each link once, however many sites lie behind it.

@@ -1,6 +1,7 @@
 package api_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
@@ -10,6 +11,7 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 func TestOnlyDispatchersMoveWhatWaitsAndNeverACallForHelp(t *testing.T) {
@@ -82,4 +84,55 @@ func TestAnItemIsListedOnceForEachNeighbourAndMovesAsAWhole(t *testing.T) {
 	if moves, err := state.Look(h.Record, (*state.View).ThinMoves); err != nil || len(moves) != 2 {
 		t.Errorf("%v, %v", moves, err)
 	}
+}
+
+func TestAnOrderAndAWarningAreToldTheirWayAndNothingIsSent(t *testing.T) {
+	t.Parallel()
+	var h *apitest.House
+	h = apitest.New(t, apitest.Options{Thin: apitest.ThinLinks{WaysOf: func(list []command.Command) ([]wire.ThinWay, error) {
+		return state.Look(h.Record, func(v *state.View) ([]wire.ThinWay, error) {
+			after, err := v.After(list)
+			if err != nil {
+				return nil, err
+			}
+			m, _ := after.Message(list[0].ID)
+			notices, err := state.Collect(after.NoticesIn(0, 1<<46))
+			return []wire.ThinWay{{Site: 2, Name: fmt.Sprint(m.Text, m.To, !m.Order.IsZero(), len(notices))}}, err
+		})
+	}}})
+	addOtherSite(t, h)
+	dora, alice := login(t, h, "dora"), login(t, h, "alice")
+	const order, warning = `{"groups":[20100],"text":"立即撤离"}`, `{"hazard":"11B01","colour":"red"}`
+	wantReply(t, h, dora, "POST /ways/warning", warning, 200, "[] false 1")
+	wantReply(t, h, dora, "POST /ways/order", order, 200, "立即撤离[20100] true 0")
+	wantReply(t, h, dora, "POST /ways/order", `{"text":"立即撤离"}`, 400, "")
+	wantReply(t, h, dora, "GET /roll-calls", "", 200, `"items":[]`)
+	wantReply(t, h, alice, "POST /ways/order", order, 403, "right_missing")
+	wantReply(t, h, alice, "POST /ways/warning", warning, 403, "right_missing")
+}
+
+func TestASentOrderWarningOrBurstHasTheWaitOfItsLastLetter(t *testing.T) {
+	t.Parallel()
+	var sent fusion.ID
+	h := apitest.New(t, apitest.Options{Thin: apitest.ThinLinks{Items: func() []wire.ThinItem {
+		return []wire.ThinItem{
+			{Object: sent, Way: wire.ThinWay{Site: 2, Place: 1, Wait: 5000}},
+			{Object: sent, Way: wire.ThinWay{Site: 2, Place: 2, Wait: 65000}},
+			{Object: fusion.ID{8}, Way: wire.ThinWay{Site: 2, Place: 3, Wait: 125000}},
+			{Object: sent, Way: wire.ThinWay{Site: 2, Left: 1}},
+		}
+	}}})
+	_, burst, _, _ := addOtherSite(t, h)
+	dora := login(t, h, "dora")
+	var warning state.Notice
+	reply := wantReply(t, h, dora, "POST /warnings", `{"hazard":"11B01","colour":"red"}`, 200, "")
+	if err := json.Unmarshal([]byte(reply), &warning); err != nil {
+		t.Fatal(err)
+	}
+	order := h.Do(command.MessagePost, state.Message{From: must[wire.Me](t)(dora.Me(t.Context())).Unit.Number, To: []fusion.Number{20100}, Text: "撤离",
+		Order: fusion.ID{7}})
+	for _, sent = range []fusion.ID{warning.ID, burst, order} {
+		wantReply(t, h, dora, "GET /ways/"+sent.String(), "", 200, `[{"site":2,"name":"","state":"","place":2,"wait_ms":65000}]`)
+	}
+	wantReply(t, h, login(t, h, "alice"), "GET /ways/"+warning.ID.String(), "", 404, "")
 }

@@ -53,7 +53,7 @@ type ThinItem struct {
 	ID         fusion.ID         `json:"id"`             // with Site, it names the item
 	Site       fusion.Site       `json:"site"`           // the site that it waits for
 	Kind       string            `json:"kind"`           // one of: message, alert, warning, report, photo, voice, other
-	Object     fusion.ID         `json:"object"`         // the ID of the message, alert, warning or report
+	Object     fusion.ID         `json:"object"`         // the ID of the message, alert, warning, report or burst
 	From       fusion.Number     `json:"from,omitempty"` // its sender
 	Text       string            `json:"text,omitempty"` // its beginning; absent if it only passes through this site
 	At         state.Millis      `json:"at"`

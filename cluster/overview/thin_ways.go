@@ -12,6 +12,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/queue"
 	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 func thinIsUp(l wire.SiteLink) bool { return l.Thin && l.Down == 0 }
@@ -102,13 +103,27 @@ func (c *Sites) markFurther(list []wire.CarriageInfo) error {
 }
 
 // Preview returns the thin ways that a message would take if it were sent now.
-func (c *Sites) Preview(ctx context.Context, m state.Message) (ways []wire.ThinWay, _ error) {
+func (c *Sites) Preview(ctx context.Context, m state.Message) ([]wire.ThinWay, error) {
+	return c.preview(ctx, m.ID, func(v *state.View) (*state.View, error) { return v.WithRelayed(m) })
+}
+
+// PreviewCommands is Preview for the commands of an order or a warning. The first has the ID of what is sent.
+func (c *Sites) PreviewCommands(ctx context.Context, commands []command.Command) ([]wire.ThinWay, error) {
+	return c.preview(ctx, commands[0].ID, func(v *state.View) (*state.View, error) { return v.After(commands) })
+}
+
+func (c *Sites) preview(
+	ctx context.Context, id fusion.ID, send func(*state.View) (*state.View, error),
+) (ways []wire.ThinWay, _ error) {
 	var sites []wire.CarriageInfo
 	neighbours := c.behindThinLinks()
 	drafts, err := state.Look(c.deps.Node, func(v *state.View) ([]queue.Draft, error) {
-		after, relayErr := v.WithRelayed(m)
-		carriages, err := after.Carriages(m.ID)
-		if err = cmp.Or(relayErr, err); err != nil {
+		after, err := send(v)
+		if err != nil {
+			return nil, err
+		}
+		carriages, err := after.Carriages(id)
+		if err != nil {
 			return nil, err
 		}
 		for _, x := range carriages {

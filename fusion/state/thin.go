@@ -2,11 +2,13 @@ package state
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/relay/tree"
+	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
@@ -42,13 +44,21 @@ func (v *View) CargoOf(o *op.Op) (Cargo, error) {
 		case op.BurstSketched:
 			x, _ := OpPayload[SketchOp](o)
 			b, _ := kv.Get[Burst](r, table.Burst.OfID(x.Burst))
-			c.Kind, c.From = VoiceSketch, b.Talker
+			c.Kind, c.ID, c.From = VoiceSketch, x.Burst, b.Talker
 		case op.MailSent:
 			x, _ := OpPayload[MailOp](o)
 			c.Kind, c.ID, c.From, c.Text = "message", x.Message, x.From, x.Text
 		case op.AlertChanged, op.AlertCopied:
 			x, _ := OpPayload[AlertOp](o)
 			c.Kind, c.ID, c.From, c.Text = "alert", x.Alert, x.Unit, x.Text
+		case op.OrderChanged:
+			var x struct {
+				Order fusion.ID `cbor:"1,keyasint"`
+			}
+			// The op that opens an order counts as a part of its message, since no telephone rings without it.
+			if o.Level() == fusion.Flash && command.UnmarshalLoose(o.Payload, &x) == nil {
+				c.ID = OrderMessageID(x.Order)
+			}
 		case op.NoticeSent:
 			x, _ := OpPayload[NoticeOp](o)
 			n, _ := kv.Get[Notice](r, NoticeKey(x.NoticeID()))
@@ -109,6 +119,17 @@ func (v *View) ThinFurtherOn(sites tree.Set) (tree.Set, error) {
 			}
 		}
 		return thin
+	})
+}
+
+// UntoldTakings lists the other sites' alerts that were taken here, while the caller's site has no fast link and hasn't
+// acknowledged that news.
+func (v *View) UntoldTakings() ([]Alert, error) {
+	return kv.Ask(v.r, func(r kv.Source) []Alert {
+		fast := RoutesOf(r).Fast
+		return slices.DeleteFunc(OpenAlerts(r), func(a Alert) bool {
+			return a.AckedAt == 0 || fast.Has(a.Unit.Site()) || !Owes(r, a.Unit.Site(), AlertRef(a.ID))
+		})
 	})
 }
 

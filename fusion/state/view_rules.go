@@ -3,6 +3,7 @@ package state
 import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
@@ -16,6 +17,7 @@ type Rules interface {
 	Claim(r kv.Source, o *op.Op, to fusion.Site) op.Claim
 	PleasIn(v *View, refused RelayTaking) ([]Message, error)
 	WithRelayed(r kv.Reader, m Message) (*View, error)
+	After(r kv.Reader, commands []command.Command) (*View, error)
 }
 
 // PleasIn returns the calls for help to this site among letters that were refused because the disk is full. The
@@ -30,6 +32,9 @@ func (v *View) Claim(o *op.Op, to fusion.Site) (op.Claim, error) {
 
 // WithRelayed returns a view in which a message is queued for other sites, as if it were sent. The record is unchanged.
 func (v *View) WithRelayed(m Message) (*View, error) { return v.rules.WithRelayed(v.r, m) }
+
+// After returns a view in which some commands are applied, or their refusal. The record is unchanged.
+func (v *View) After(commands []command.Command) (*View, error) { return v.rules.After(v.r, commands) }
 
 // ExpireDue reports whether an Expire would find anything to do, so that an idle site writes nothing.
 func (v *View) ExpireDue(x ExpireChange) (bool, error) {

@@ -6,12 +6,15 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion/notify/delivery"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
 // ThinLinks implements api.ThinLinks. The zero value has only fast links.
 type ThinLinks struct {
 	Items func() []wire.ThinItem
 	Ways  func(state.Message) []wire.ThinWay
+	// WaysOf answers for an order or a warning.
+	WaysOf func([]command.Command) ([]wire.ThinWay, error)
 }
 
 // Line implements api.ThinLinks.
@@ -28,6 +31,14 @@ func (t ThinLinks) Preview(_ context.Context, m state.Message) ([]wire.ThinWay, 
 		return nil, nil
 	}
 	return t.Ways(m), nil
+}
+
+// PreviewCommands implements api.ThinLinks.
+func (t ThinLinks) PreviewCommands(_ context.Context, commands []command.Command) ([]wire.ThinWay, error) {
+	if t.WaysOf == nil {
+		return nil, nil
+	}
+	return t.WaysOf(commands)
 }
 
 // Stages implements api.ThinLinks.

@@ -28,6 +28,10 @@ type Store struct {
 // Joined returns the groups that are patched with a group, including itself.
 func (s Store) Joined(group fusion.Number) []fusion.Number {
 	patches, _ := state.Look(s.Record, (*state.View).Patches)
+	return joined(patches, group)
+}
+
+func joined(patches []state.Patch, group fusion.Number) []fusion.Number {
 	for _, p := range patches {
 		if slices.Contains(p.Groups, group) {
 			return p.Groups
@@ -45,7 +49,7 @@ func (s Store) Write(
 		u, _ := state.Find(s.Record, (*state.View).User, by.Name)
 		by.Unit = u.Unit
 	}
-	m := state.Message{From: by.Unit, Position: by.Position, Text: r.Order, Sign: true, Precedence: fusion.Flash, Order: r.ID}
+	m := messageOf(by, r)
 	if r.Unwritten { // an earlier try failed. Date the message back, so that orders keep their sequence
 		m.At, m.HLC = r.Start, uint64(clock.At(int64(r.Start)))
 	}
@@ -58,6 +62,27 @@ func (s Store) Write(
 		}
 	}
 	return nil
+}
+
+func messageOf(by switchboard.User, r state.RollCall) state.Message {
+	return state.Message{From: by.Unit, Position: by.Position, Text: r.Order, Sign: true, Precedence: fusion.Flash, Order: r.ID}
+}
+
+// Draft returns the commands by which an order would go to other sites, for an estimate of its wait. They aren't meant
+// to be committed: the list has only the giver. r needs its ID, Start, Groups and Order.
+func Draft(v *state.View, by switchboard.User, r state.RollCall, also []fusion.Number) ([]command.Command, error) {
+	patches, err := v.Patches()
+	m := messageOf(by, r)
+	for _, group := range r.Groups {
+		m.To = append(m.To, joined(patches, group)...)
+	}
+	m.To = slices.Concat(slices.Compact(slices.Sorted(slices.Values(m.To))), also)
+	m.To = m.To[:min(len(m.To), state.MaxRecipients)]
+	r.Message, r.Lines, r.Called = state.OrderMessageID(r.ID), 1, []state.RollEntry{{Unit: by.Unit, State: state.RollWaiting}}
+	at := int64(r.Start)
+	post, postErr := command.New(command.MessagePost, r.Message, uint64(clock.At(at)), at, by.Name, m)
+	list, listErr := command.New(command.RollCallSet, r.ID, uint64(clock.At(at)), at, by.Name, r)
+	return []command.Command{post, list}, cmp.Or(err, postErr, listErr)
 }
 
 // outsiders returns the people on a list who can be written to, and get the order by none of the groups.

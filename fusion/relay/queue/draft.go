@@ -2,6 +2,7 @@ package queue
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
@@ -9,14 +10,18 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// Draft is the letter that an unsent message would become. It lets Preview tell the writer how long it would wait.
+// Draft is the letter that an unsent message, order or warning would become. It lets Preview tell the writer how long
+// it would wait.
 type Draft struct {
 	Letter Letter
 	Claim  op.Claim
 }
 
-// Drafts returns the letters that would bring a message to some neighbours. before is the record as it is, and after is
-// the record as if the message were sent: see state.View.WithRelayed.
+// draftTypes are the ops that bring a message, an order or a warning.
+var draftTypes = []op.Type{op.MessageSent, op.MailSent, op.OrderChanged, op.NoticeSent}
+
+// Drafts returns one letter for each of some neighbours that something unsent would go to. before is the record as it
+// is, and after is the record as if it were sent: see state.View.WithRelayed and state.View.After.
 func Drafts(before, after *state.View, neighbours []fusion.Site) (drafts []Draft, _ error) {
 	self, err := before.Site()
 	incarnation, sendingErr := before.SendingIncarnation()
@@ -41,7 +46,12 @@ func Drafts(before, after *state.View, neighbours []fusion.Site) (drafts []Draft
 			if err = cmp.Or(opErr, err); err != nil {
 				return nil, err
 			}
-			if t := o.Inside().Type; !x.FastOnly && (t == op.MessageSent || t == op.MailSent) {
+			switch previous := len(drafts) - 1; {
+			case x.FastOnly || !slices.Contains(draftTypes, o.Inside().Type):
+			case previous >= 0 && drafts[previous].Letter.Dest == dest: // an order has arrived only with both its ops
+				drafts[previous].Letter.Size += x.Size
+				drafts[previous].Claim.Octets += claim.Octets
+			default:
 				key := Key{Dest: dest, Kind: op.OpLetter, Author: self.Number}
 				// An estimate needs none of these, and a draft goes to other nodes.
 				claim.For, claim.Readers, claim.Needs, claim.Names = tree.Set{}, tree.Set{}, nil, nil

@@ -4,14 +4,20 @@ import (
 	"testing"
 	"time"
 
+	"github.com/fxamacker/cbor/v2"
+
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/bearer"
+	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/notify/delivery"
+	"github.com/guantong-net/guantong/fusion/notify/order"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/relay/queue"
 	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/switchboard"
+	"github.com/guantong-net/guantong/fusion/warning"
 )
 
 // waiting returns an item of a site's line, or the zero value.
@@ -66,6 +72,67 @@ func TestADraftHasThePlaceAndTheSizeOfItsMessage(t *testing.T) {
 	}
 }
 
+// wantToldWait previews some commands of the county behind a backlog, commits them, and waits until they are shown.
+func (v *valley) wantToldWait(commands []command.Command, isShown func(*state.View) bool) {
+	v.t.Helper()
+	s := v.Sites[valleyCounty]
+	v.useSlot(valleyCounty)
+	for range 5 {
+		v.write(fusion.NewNumber(valleyCounty, 1), fusion.Flash, "请各乡镇报告水位和转移人数，半小时一次。")
+	}
+	v.run(time.Second)
+	after, refusal := s.State().After(commands)
+	if refusal != nil {
+		v.t.Fatal(refusal)
+	}
+	drafts, err := queue.Drafts(s.State(), after, []fusion.Site{dark})
+	if err != nil || len(drafts) != 1 {
+		v.t.Fatal(drafts, err)
+	}
+	told, _ := s.Letters().Machine().Preview(drafts[0])
+	for _, c := range commands {
+		s.DoAs(c.ID, c.Type, cbor.RawMessage(c.Payload))
+	}
+	began := v.Now
+	for !isShown(v.Sites[dark].State()) && v.Now.Sub(began) < time.Hour {
+		v.run(time.Second)
+	}
+	took := v.Now.Sub(began)
+	if v.t.Logf("told %v, took %v", told.Wait, took); told.Place != 1 || (took-told.Wait).Abs() > 15*time.Second {
+		v.t.Errorf("told %+v, but it took %v", told, took)
+	}
+}
+
+func TestAnOrderIsToldTheWaitUntilItsListIsOpen(t *testing.T) {
+	v := newValley(t)
+	giver := fusion.NewNumber(valleyCounty, 1)
+	v.Sites[dark].Do(command.MemberSet, state.Member{Group: everybody, Unit: v.addPerson(dark, 1), Talk: true})
+	v.write(giver, fusion.Flash, "你好")
+	v.run(10 * time.Minute)
+	r := state.RollCall{ID: fusion.DatedID([8]byte{9}, v.Now.Unix()), Start: state.MillisOf(v.Now),
+		Groups: []fusion.Number{everybody}, Order: "沿河各村人员立即撤离到安置点，不要返回取物，各村书记逐户核对后报告"}
+	commands, err := order.Draft(v.Sites[valleyCounty].State(), switchboard.User{Unit: giver}, r, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	v.wantToldWait(commands, func(there *state.View) bool { _, listed, _ := there.RollCall(r.ID); return listed })
+}
+
+func TestAWarningIsToldItsWait(t *testing.T) {
+	v := newValley(t)
+	id := fusion.DatedID([8]byte{9}, v.Now.Unix())
+	n, err := notify.Writer{View: v.Sites[valleyCounty].State(), ID: id, Now: v.Now}.
+		Issue(notify.WarningDraft{Hazard: "11B01", Colour: warning.Red})
+	add, addErr := command.New(command.NoticeAdd, id, 0, v.Now.UnixMilli(), "", n)
+	if err != nil || addErr != nil {
+		t.Fatal(err, addErr)
+	}
+	v.wantToldWait([]command.Command{add}, func(there *state.View) bool {
+		_, err := there.Notice(state.NoticeID(n.Warning.Warning))
+		return err == nil
+	})
+}
+
 func TestAMessageLeftForTheFastLinkStaysAfterARestartAndComesWithTheFibre(t *testing.T) {
 	v := newValley(t)
 	s := v.Sites[dark]
@@ -106,5 +173,33 @@ func TestADeadSiteBeyondAThinLinkIsNamed(t *testing.T) {
 	s, err := delivery.NewReader(v.Sites[dark].State(), live).Message(m)
 	if err != nil || s.Sites != (delivery.Counts{Delivered: 3, Unreachable: 1}) || s.Unreached[0].Site != lit {
 		t.Errorf("%+v, %v", s, err)
+	}
+}
+
+func TestATakingIsUntoldUntilTheCallersSiteHasAcknowledgedIt(t *testing.T) {
+	for name, group := range map[string]fusion.Number{"in a shared group": everybody, "after it has climbed": 0} {
+		t.Run(name, func(t *testing.T) {
+			v := newValley(t)
+			township, county := v.Sites[dark], v.Sites[valleyCounty]
+			id := township.Do(command.AlertRaise, state.Alert{Unit: v.addPerson(dark, 1), Group: group})
+			for stage := range uint8(3) {
+				township.Do(command.AlertEscalate, state.AlertChange{ID: id, Stage: stage + 1})
+			}
+			want := func(when string, n int) {
+				t.Helper()
+				if list, err := county.State().UntoldTakings(); err != nil || len(list) != n {
+					t.Errorf("%s: %v, %v", when, list, err)
+				}
+			}
+			v.run(10 * time.Minute)
+			want("before the taking", 0)
+			v.down.Lose = func() bool { return true }
+			county.Do(command.AlertAck, state.AlertChange{ID: id})
+			v.run(90 * time.Second)
+			want("while the card sends in vain", 1)
+			v.down.Lose = nil
+			v.run(10 * time.Minute)
+			want("after the answer", 0)
+		})
 	}
 }

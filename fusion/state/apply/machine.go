@@ -144,14 +144,20 @@ func (m *Machine) Check(cmd command.Command) error {
 // Try returns the refusal that the commands would get if they were committed now, one after the other. It
 // changes nothing. A preview thus can't differ from the real result.
 func (m *Machine) Try(v *state.View, commands []command.Command) error {
-	c := &Change{Overlay: kv.NewOverlay(v.Reader()), Rules: m}
+	_, err := m.After(v.Reader(), commands)
+	return err
+}
+
+// After implements state.Rules.
+func (m *Machine) After(r kv.Reader, commands []command.Command) (*state.View, error) {
+	c := &Change{Overlay: kv.NewOverlay(r), Rules: m}
 	c.Counters, _ = kv.Get[state.Counters](c, table.Counters.Key())
 	for _, cmd := range commands {
 		if err := c.RunInBatch(cmd); err != nil {
-			return cmp.Or(c.Failed(), err)
+			return nil, cmp.Or(c.Failed(), err)
 		}
 	}
-	return cmp.Or(c.Failed(), c.CheckSize())
+	return c.View(), cmp.Or(c.Failed(), c.CheckSize())
 }
 
 // View makes a view of a state.
