@@ -45,7 +45,7 @@ func (x *Reach) By(sites []wire.SiteState) delivery.Live {
 		live.Thin[site.Site] = thinOnly(site.Links) && len(site.Via) == 0 // a way by another site may be fast
 	}
 	queued := x.Thin.Stages(context.Background()) // it has its own time limit
-	live.Stages = x.departures.Forward(queued)
+	live.Stages, live.HasLeft = x.departures.Forward(queued), x.departures.HasLeft
 	return live
 }
 

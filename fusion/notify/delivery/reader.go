@@ -16,6 +16,7 @@ type Live struct {
 	Handsets []fusion.Number      // the units with a Beidou or satellite handset, even if it was never heard
 	Thin     map[fusion.Site]bool // the neighbours with only thin links
 	Stages   map[Letter]Stage     // what the queues of those links say
+	HasLeft  func(Letter) bool    // see Departures.HasLeft; it may be nil
 	// Texted reports whether a message has left for a unit's handset, once a gateway has ended with it. It may be nil.
 	Texted func(message fusion.ID, unit fusion.Number) (left, ended bool)
 	// Looks reports whether a page of a partner's account is open. It may be nil.

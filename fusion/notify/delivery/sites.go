@@ -129,7 +129,9 @@ func (r *Reader) carriageProgress(c state.Carriage) progress {
 	if r.isOverdue(c) && !r.isCutOff(c.Site) {
 		return unreachable(NoReceipt)
 	}
-	return r.sentAt(c.At, c.Message, c.Site)
+	p := r.sentAt(c.At, c.Message, c.Site)
+	state.SetIf(&p.state, Waiting, p.state == Sent && r.isUntold(c))
+	return p
 }
 
 // inTransit is the progress of something that waits for a site's acknowledgement.

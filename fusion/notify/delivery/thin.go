@@ -54,6 +54,21 @@ func (d *Departures) Forward(stages map[Letter]Stage) map[Letter]Stage {
 	return stages
 }
 
+// HasLeft reports whether a letter was seen to leave, even if no queue tells of it now.
+func (d *Departures) HasLeft(letter Letter) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.recent[letter] || d.older[letter]
+}
+
+// isUntold reports whether a message waits for a neighbour behind a thin link, and nothing says that it has left. The
+// node with the card may be out of reach, or its line too long to list.
+func (r *Reader) isUntold(c state.Carriage) bool {
+	isNeighbour := cmp.Or(r.farSites().routes.Next.Get(c.Site), c.Site) == c.Site
+	hasLeft := r.live.HasLeft != nil && r.live.HasLeft(Letter{c.Message, c.Site})
+	return isNeighbour && r.isBehindThinLink(c.Site) && r.stageOf(c.Message, c.Site) == 0 && !hasLeft
+}
+
 // queueDelay is how long a new item may take to stand in a thin link's queue.
 const queueDelay = state.Millis(3000)
 

@@ -11,7 +11,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/rulebook"
 )
 
-func TestAMessageOnAThinLinkNeverGoesBackToWaiting(t *testing.T) {
+func TestAMessageOnAThinLinkIsSentOnlyOnceItHasLeftAndThenStaysSo(t *testing.T) {
 	s := newSite(t)
 	s.enrol(2, "镇")
 	s.do(command.GroupShare, state.GroupSharing{Group: group, Sites: []fusion.Site{2}})
@@ -24,14 +24,16 @@ func TestAMessageOnAThinLinkNeverGoesBackToWaiting(t *testing.T) {
 	}{
 		{0, delivery.Waiting}, // the queue doesn't have it yet
 		{delivery.InLine, delivery.Waiting},
+		{0, delivery.Waiting}, // the node with the card doesn't answer
 		{delivery.Left, delivery.Sent},
 		{delivery.InLine, delivery.Sent}, // it is to be repeated
+		{0, delivery.Sent},
 	} {
 		stages := make(map[delivery.Letter]delivery.Stage)
 		if c.stage != 0 {
 			stages[delivery.Letter{Item: m.ID, Neighbour: 2}] = c.stage
 		}
-		live := delivery.Live{Now: m.At + state.Millis(i)*1000, Thin: map[fusion.Site]bool{2: true},
+		live := delivery.Live{Now: m.At + state.Millis(i)*10_000, Thin: map[fusion.Site]bool{2: true}, HasLeft: departures.HasLeft,
 			Stages: departures.Forward(stages), Presence: func(fusion.Number) (e presence.Entry) { return e }}
 		if got := s.summary(delivery.NewReader(v, live), m.ID).State; got != c.want {
 			t.Errorf("step %d is %s, want %s", i, got, c.want)
@@ -61,6 +63,7 @@ func TestASignatureGetsTimeToCrossAThinLink(t *testing.T) {
 	m.To = append(m.To, 20001) // as if the other site had introduced this person
 	for minutes, want := range map[state.Millis]int{2: 0, 6: 1} {
 		live := delivery.Live{Now: m.At + minutes*60_000, Thin: map[fusion.Site]bool{2: true},
+			Stages:   map[delivery.Letter]delivery.Stage{{Item: m.ID, Neighbour: 2}: delivery.Left},
 			Presence: func(fusion.Number) (e presence.Entry) { return e }}
 		if got, err := delivery.NewReader(v, live).Message(m); err != nil || got.People.Unreachable != want {
 			t.Errorf("after %d minutes: %+v, %v", minutes, got.People, err)
