@@ -64,7 +64,7 @@ func (s *survey) nearer(site fusion.Site) fusion.Site {
 }
 
 func (s *survey) addCondition(row *wire.NetworkSite) {
-	if c := s.conditions[row.Site]; c != nil {
+	if c := s.conditions[row.Site]; c != nil && c.At != 0 { // else a thin link has brought only its open calls
 		row.Release = cmp.Or(row.Release, c.Condition.Release)
 		for _, word := range c.Condition.Problems {
 			if word == DeskEmpty {

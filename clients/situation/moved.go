@@ -21,7 +21,8 @@ func (t *table) addAnswers(v *state.View, notices []state.Notice) error {
 	whole := t.reported[toll.Moved]
 	for _, n := range notices {
 		answers, err := v.MovedAnswers(n)
-		if err != nil {
+		told, toldErr := v.MovedSums(n)
+		if err := cmp.Or(err, toldErr); err != nil {
 			return err
 		}
 		byRow := map[*wire.SituationRow]state.MovedAnswers{}
@@ -30,10 +31,18 @@ func (t *table) addAnswers(v *state.View, notices []state.Notice) error {
 				byRow[row] = append(byRow[row], a)
 			}
 		}
-		for row, part := range byRow {
-			row.Figures[toll.Moved] = larger(row.Figures[toll.Moved], sumOf(part))
+		all := sumOf(answers)
+		for _, row := range append(slices.Clip(t.rows), t.own) {
+			sum := sumOf(byRow[row])
+			if x := told[row.Site]; x.At > sum.At { // the answers themselves still wait for a fast link
+				all.Count -= max(sum.Count-x.People, 0)
+				sum = wire.SituationFigure{Count: x.People, At: x.At}
+			}
+			if sum.At != 0 {
+				row.Figures[toll.Moved] = larger(row.Figures[toll.Moved], sum)
+			}
 		}
-		whole = larger(whole, sumOf(answers))
+		whole = larger(whole, all)
 	}
 	t.addRest(toll.Moved, whole)
 	return nil

@@ -137,7 +137,7 @@ func (t *table) addCalls(items []queue.QueueItem, exercise string) {
 // release 0.4 doesn't tell of them.
 func (t *table) addToldCalls(v *state.View, items []queue.QueueItem) error {
 	conditions, err := v.Conditions()
-	untakenHere, keysErr := kv.Ask(v.Reader(), func(r kv.Source) map[uint64]bool { return keysOfCalls(r, items) })
+	untakenHere, keysErr := kv.Ask(v.Reader(), func(r kv.Source) map[uint32]bool { return keysOfCalls(r, items) })
 	told := map[*wire.SituationRow]state.OpenCalls{}
 	for _, c := range conditions {
 		row, n := t.rowOf[c.Site], c.Condition.Calls
@@ -146,10 +146,10 @@ func (t *table) addToldCalls(v *state.View, items []queue.QueueItem) error {
 		}
 		x := row.Figures[calls]
 		for _, call := range n.First {
-			if !slices.ContainsFunc(call.Keys, func(key uint64) bool { _, has := untakenHere[key]; return has }) {
+			if !slices.ContainsFunc(call.Keys, func(key uint32) bool { _, has := untakenHere[key]; return has }) {
 				x.Count++
 			}
-			if call.Untaken && !slices.ContainsFunc(call.Keys, func(key uint64) bool { return untakenHere[key] }) {
+			if call.Untaken && !slices.ContainsFunc(call.Keys, func(key uint32) bool { return untakenHere[key] }) {
 				row.Untaken++
 			}
 		}
@@ -166,8 +166,8 @@ func (t *table) addToldCalls(v *state.View, items []queue.QueueItem) error {
 }
 
 // keysOfCalls has the keys of the real calls for help in a queue, each with whether its call is untaken.
-func keysOfCalls(r kv.Source, items []queue.QueueItem) map[uint64]bool {
-	untaken := map[uint64]bool{}
+func keysOfCalls(r kv.Source, items []queue.QueueItem) map[uint32]bool {
+	untaken := map[uint32]bool{}
 	for _, item := range items {
 		if item.IsOpenCall() && item.Lead.Exercise == "" {
 			m, _ := matter.Get(r, item.ID)

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"reflect"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -11,7 +12,8 @@ import (
 )
 
 // Each site reports its condition up the tree, together with those of the sites below it, so that a higher site sees
-// the health of its whole subtree. Conditions travel only over fast links.
+// the health of its whole subtree. Conditions travel only over fast links. A thin link to the parent carries just a
+// site's open calls for help.
 
 // Condition is a site's health: its release, its problems and its links.
 type Condition struct {
@@ -34,7 +36,7 @@ type OpenCalls struct {
 
 // OpenCall is one of a site's open calls for help.
 type OpenCall struct {
-	Keys    []uint64 `cbor:"1,keyasint"` // a matter at another site that has one of these is the same call
+	Keys    []uint32 `cbor:"1,keyasint"` // a matter at another site that has one of these is the same call
 	Untaken bool     `cbor:"2,keyasint,omitempty"`
 }
 
@@ -144,7 +146,51 @@ func DueConditions(r kv.Source) (owed OwedConditions, due bool) {
 
 // ConditionsDue reports whether a ConditionReport would send anything.
 func (v *View) ConditionsDue() (bool, error) {
-	return kv.Ask(v.r, func(r kv.Source) bool { _, due := DueConditions(r); return due })
+	return kv.Ask(v.r, func(r kv.Source) bool {
+		_, due := DueConditions(r)
+		_, callsDue := DueCalls(r)
+		return due || callsDue
+	})
+}
+
+// ToldCalls is what a site has last sent up of its open calls for help, by any link.
+type ToldCalls struct {
+	To    fusion.Site `cbor:"1,keyasint"`
+	Calls OpenCalls   `cbor:"2,keyasint"` // as Short returns them
+	// InConditions says that only the last op with conditions has their latest change. No thin link takes that op.
+	InConditions bool `cbor:"3,keyasint,omitempty"`
+}
+
+// shortOpenCalls keeps a count of calls within the smallest Beidou message, or two.
+const shortOpenCalls = 3
+
+// Short returns what crosses a thin link: the counts, and only the first few calls. n may be nil.
+func (n *OpenCalls) Short() OpenCalls {
+	if n == nil {
+		return OpenCalls{}
+	}
+	return OpenCalls{Count: n.Count, Untaken: n.Untaken, Since: n.Since, First: n.First[:min(len(n.First), shortOpenCalls)]}
+}
+
+// Differs reports whether a site needs to be told of some calls.
+func (t ToldCalls) Differs(to fusion.Site, calls OpenCalls) bool {
+	if t.To != to {
+		return calls.Count > 0
+	}
+	return !reflect.DeepEqual(t.Calls, calls)
+}
+
+// DueCalls returns our open calls for help, and whether our parent lacks them and only a thin link leads there.
+func DueCalls(r kv.Source) (x ToldCalls, due bool) {
+	self, _ := kv.Get[Site](r, table.Site.Key())
+	parent := TreeOf(r).Parents.Get(self.Number)
+	if !SitesOnThinLinks(r).Has(parent) || !IsUpgraded(r) || AssumedRelease(r, parent).Version <= PreviousVersion {
+		return x, false
+	}
+	own, _ := kv.Get[SiteCondition](r, ConditionsKey().Site(self.Number))
+	told, _ := kv.Get[ToldCalls](r, ToldCallsKey())
+	x = ToldCalls{To: parent, Calls: own.Condition.Calls.Short()}
+	return x, told.Differs(parent, x.Calls) || (told.InConditions && ledger.Waits(r, parent, ConditionsRef))
 }
 
 // IsDate reports whether a browser can show a time. 2^47 ms is about the year 6400.
@@ -152,6 +198,10 @@ func IsDate(t Millis) bool { return t >= 0 && t < 1<<47 }
 
 func ConditionsKey() kv.Key     { return table.Condition.Named("s") } // site → SiteCondition
 func OwedConditionsKey() kv.Key { return table.Condition.Named("o") } // OwedConditions
+func ToldCallsKey() kv.Key      { return table.Condition.Named("c") } // ToldCalls
 
 // ConditionsRef names the ops with conditions in the ledger.
 const ConditionsRef = "conditions"
+
+// OpenCallsRef names the ops that have only the open calls for help.
+const OpenCallsRef = "open-calls"

@@ -3,9 +3,13 @@ package state
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
+	"golang.org/x/text/width"
+
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/compact/report"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
@@ -80,6 +84,13 @@ func HasMoreCasualties(reports, than []Report) bool {
 	return slices.ContainsFunc(casualtyCounts(), isMore)
 }
 
+// ToMove returns how many people must be moved to safety. That is a typed text, in which only a plain number counts:
+// 120 or 120人.
+func (f ReportForm) ToMove() (people int, stated bool) {
+	n, err := strconv.Atoi(strings.Trim(width.Fold.String(f.Details[report.ToMove]), " 人"))
+	return n, err == nil && n >= 0 && n <= report.MaxCount
+}
+
 // AsText returns the words of a form as the text of a message.
 func (f ReportForm) AsText() string {
 	text := "【报灾】" + f.Title + "：" // "[disaster report]"
@@ -124,6 +135,7 @@ type BriefOp struct {
 	Title  string     `cbor:"2,keyasint"`
 	Level  uint8      `cbor:"3,keyasint,omitempty"`
 	Thread *fusion.ID `cbor:"4,keyasint,omitempty"` // absent in the first report of a thread
+	ToMove *int       `cbor:"5,keyasint,omitempty"` // see ReportForm.ToMove; since cluster version 12
 }
 
 // Instruction returns the message that brings a receipt's note (批示) back to whoever has reported.

@@ -2,7 +2,7 @@ package queue
 
 import (
 	"cmp"
-	"encoding/binary"
+	"hash/crc32"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -35,10 +35,11 @@ func OwnCalls(r kv.Source, self fusion.Site) *state.OpenCalls {
 }
 
 // CallKeys returns what a matter shares with the same one at another site: its person, its reports' threads, and its
-// alerts, the latest first. Each key is the end of an ID, since only that much of a carrier's ID names its person.
-func CallKeys(r kv.Source, m matter.Matter) (keys []uint64) {
+// alerts, the latest first. Each key comes from the end of an ID, since only that much of a carrier's ID names its
+// person. It is short, because it crosses thin links.
+func CallKeys(r kv.Source, m matter.Matter) (keys []uint32) {
 	add := func(id fusion.ID) {
-		if key := binary.BigEndian.Uint64(id[len(id)-8:]); !id.IsZero() && !slices.Contains(keys, key) {
+		if key := crc32.ChecksumIEEE(id[len(id)-8:]); !id.IsZero() && !slices.Contains(keys, key) {
 			keys = append(keys, key)
 		}
 	}

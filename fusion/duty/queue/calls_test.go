@@ -19,7 +19,7 @@ func TestTheSiteAboveKnowsACarriedCallByItsKeys(t *testing.T) {
 	told := must(kv.Ask(c.below.State().Reader(), func(r kv.Source) *state.OpenCalls {
 		return queue.OwnCalls(r, c.below.Number)
 	}))
-	above := must(kv.Ask(c.above.State().Reader(), func(r kv.Source) (keys [][]uint64) {
+	above := must(kv.Ask(c.above.State().Reader(), func(r kv.Source) (keys [][]uint32) {
 		for _, m := range matter.Open(r) {
 			keys = append(keys, queue.CallKeys(r, m))
 		}
@@ -30,7 +30,7 @@ func TestTheSiteAboveKnowsACarriedCallByItsKeys(t *testing.T) {
 	}
 	for i, call := range told.First {
 		for j, keys := range above {
-			isShared := func(key uint64) bool { return slices.Contains(keys, key) }
+			isShared := func(key uint32) bool { return slices.Contains(keys, key) }
 			if slices.ContainsFunc(call.Keys, isShared) != (i == j) {
 				t.Errorf("call %d has the keys %v, and the county's matter %d has %v", i, call.Keys, j, keys)
 			}

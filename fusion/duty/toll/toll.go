@@ -3,10 +3,6 @@ package toll
 import (
 	"cmp"
 	"slices"
-	"strconv"
-	"strings"
-
-	"golang.org/x/text/width"
 
 	"github.com/guantong-net/guantong/fusion/relay/compact/report"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -60,14 +56,12 @@ func Counts(figures map[string]Figure) map[string]int {
 	return counts
 }
 
-// countIn takes the people to move from a typed text, in which only a plain number counts: 120 or 120人.
 func countIn(f state.ReportForm, key string) (n int, stated bool) {
-	if key != ToMove {
-		n, stated = f.Counts[key]
-		return n, stated
+	if key == ToMove {
+		return f.ToMove()
 	}
-	n, err := strconv.Atoi(strings.Trim(width.Fold.String(f.Details[key]), " 人"))
-	return n, err == nil && n >= 0 && n <= report.MaxCount
+	n, stated = f.Counts[key]
+	return n, stated
 }
 
 // writtenAt is when a report was signed, or else begun or received. A sender's clock may be ahead.

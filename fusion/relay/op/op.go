@@ -43,6 +43,7 @@ const (
 	ReleaseTold       Type = 78 // the sender's release and cluster version
 
 	ConditionsTold Type = 105 // how the sender and the sites below it are, for a site above
+	CallsCounted   Type = 106 // the open calls for help of the sender, for its parent behind a thin link
 	BulletinSent   Type = 124 // the sender's own warnings and response levels, for its parent
 
 	KeyContactsSent Type = 145 // the telephone numbers of the sender's duty room and key people, for its parent

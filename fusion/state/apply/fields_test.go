@@ -27,7 +27,10 @@ const releasedFields = "testdata/released-fields.txt"
 // op's type number, followed by the CBOR keys that lead to the field, such as "op 6 14".
 var opFieldsSince = map[string]uint32{
 	"op 26 12":     state.ClusterVersion, // not sent to release 0.4: see sourcesOf
+	"op 25 5":      state.ClusterVersion,
 	"op 27 8":      state.ClusterVersion,
+	"op 61 5":      state.ClusterVersion,
+	"op 106":       state.ClusterVersion,
 	"op 105 1 3 5": state.ClusterVersion,
 	"op 86 7":      state.ClusterVersion,
 	"op 60 9":      state.ClusterVersion,

@@ -23,12 +23,15 @@ import (
 // tallyAckTimeout is how long tallies may be on their way before newer ones replace them.
 const tallyAckTimeout = state.Millis(10 * time.Minute / time.Millisecond)
 
+const maxCount = 10_000_000 // people in an address book
+
 // evidenceOp carries tallies or recipients up the tree. Each has its version, so their order doesn't matter.
 type evidenceOp struct {
 	Notice     fusion.ID         `cbor:"1,keyasint"`
 	Sites      []state.SiteTally `cbor:"2,keyasint,omitempty"`
 	Recipients []state.Recipient `cbor:"3,keyasint,omitempty"`
 	Cause      state.NoticeEnd   `cbor:"4,keyasint,omitempty"` // with Sites: why the notice has ended at the sender
+	Moved      *state.MovedSum   `cbor:"5,keyasint,omitempty"` // with Sites, since cluster version 12
 
 	Names []state.DivisionName `cbor:"60,keyasint,omitempty"` // of the Recipients' divisions
 }
@@ -87,7 +90,33 @@ func sendTallies(c *apply.Change, n state.Notice, dest fusion.Site, total state.
 	}
 	o := op.Op{ID: c.OwnOpID(about, dest), Type: op.EvidenceSent, Precedence: uint8(level), Exercise: n.Exercise}
 	x := evidenceOp{Notice: n.ID, Sites: talliesForSitesAbove(c, n, dest), Cause: n.Cause}
+	// A township adds up its few answers in any case, since its fibre may have just broken.
+	if len(x.Sites) == 1 || !state.RoutesOf(c).Fast.Has(dest) {
+		x.Moved = movedSumFor(c, n, dest)
+	}
 	c.Send(ledger.Letter{Op: o, About: about}, x, []fusion.Site{dest})
+}
+
+// movedSumFor is nil if nobody has given a number, or a site can't read the sum.
+func movedSumFor(c *apply.Change, n state.Notice, dest fusion.Site) *state.MovedSum {
+	if !state.IsUpgraded(c) || apply.MayRun04(c, dest) {
+		return nil
+	}
+	if people, at := state.MovedAnswersOf(c, n).Sum(); at != 0 {
+		return &state.MovedSum{People: people, At: at}
+	}
+	return nil
+}
+
+func takeMovedSum(c *apply.Change, notice fusion.ID, from fusion.Site, x state.MovedSum) error {
+	if x.People < 0 || x.People > maxCount || !state.IsDate(x.At) {
+		return refuse.Bad("bad_evidence", "site %d has an impossible number of moved people", from)
+	}
+	k := state.MovedSumsKey(notice).Site(from)
+	if old, _ := kv.Get[state.MovedSum](c, k); x.At >= old.At {
+		c.Save(k, x)
+	}
+	return nil
 }
 
 // sendRecipients sends changed recipients, and returns the number of the last change that it has covered.
@@ -134,6 +163,9 @@ func takeEvidence(c *apply.Change, x evidenceOp, o *op.Op, _ uint64) error {
 	if !slices.Contains(state.SitesAbove(c, o.Origin), c.Self().Number) && !wasSentNotice(c, x.Notice, o.Origin) {
 		return fusion.E(fusion.NotAllowed, "not_below", "site %d isn't below this one", o.Origin)
 	}
+	if x.Moved != nil && !state.IsUpgraded(c) {
+		return state.ErrNeedsUpgrade
+	}
 	if len(x.Recipients) > state.MaxReported || len(x.Sites) > int(fusion.MaxSite) {
 		return refuse.Bad("bad_evidence", "at most %d recipients at once", state.MaxReported)
 	}
@@ -142,7 +174,9 @@ func takeEvidence(c *apply.Change, x evidenceOp, o *op.Op, _ uint64) error {
 		return state.ErrWaits{Ref: noticeRef(x.Notice)}
 	}
 	l := openList(c, n)
-	err = takeNames(c, x)
+	if err = takeNames(c, x); err == nil && x.Moved != nil {
+		err = takeMovedSum(c, n.ID, o.Origin, *x.Moved)
+	}
 	speaksFor := func(s fusion.Site) bool { return s == o.Origin || (s.Valid() && c.MayIntroduce(o.Origin, s)) }
 	for _, t := range x.Sites {
 		if t.Site == o.Origin {
@@ -182,7 +216,6 @@ func takeEvidence(c *apply.Change, x evidenceOp, o *op.Op, _ uint64) error {
 
 // takeTally stores the tally of a site below, unless we have a newer one.
 func (l *recipientList) takeTally(t state.SiteTally) error {
-	const maxCount = 10_000_000 // people in an address book
 	if slices.ContainsFunc(t.Counts(), func(n *int) bool { return *n < 0 || *n > maxCount }) {
 		return refuse.Bad("bad_evidence", "site %d has an impossible number of recipients", t.Site)
 	}

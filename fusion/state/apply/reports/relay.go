@@ -3,6 +3,7 @@ package reports
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -55,6 +56,9 @@ func sendBrief(c *apply.Change, r state.Report) {
 	c.Fail(err)
 	if r.Thread != r.ID {
 		x.Thread = &r.Thread
+	}
+	if n, stated := r.Form.ToMove(); stated && state.IsUpgraded(c) && !apply.MayRun04(c, r.To) {
+		x.ToMove = &n
 	}
 	level := fusion.Immediate
 	if moreSevere(r.Form.Level, 3) { // the two gravest levels, 1 and 2
@@ -128,6 +132,9 @@ func answerReport(c *apply.Change, r state.Report, knowsBriefs bool) {
 }
 
 func takeBrief(c *apply.Change, x state.BriefOp, o *op.Op, _ uint64) error {
+	if x.ToMove != nil && !state.IsUpgraded(c) {
+		return state.ErrNeedsUpgrade
+	}
 	coded, err := report.Read(x.Coded, noRemark{})
 	if err != nil {
 		return refuse.Bad("bad_payload", "the brief of a report cannot be read")
@@ -135,6 +142,9 @@ func takeBrief(c *apply.Change, x state.BriefOp, o *op.Op, _ uint64) error {
 	r := state.Report{ID: o.ID, Thread: *cmp.Or(x.Thread, &o.ID), Stage: state.ReportStages()[coded.Stage],
 		Number: coded.Number, Form: formOf(coded), Brief: true}
 	r.Form.Title, r.Form.Level = x.Title, x.Level
+	if x.ToMove != nil {
+		r.Form.Details = map[string]string{report.ToMove: strconv.Itoa(*x.ToMove)}
+	}
 	return takeSiteReport(c, r, o)
 }
 

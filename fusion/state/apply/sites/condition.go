@@ -25,6 +25,7 @@ func reportCondition(c *apply.Change, x state.ConditionReport) error {
 		keepConditions(c, state.SiteCondition{Site: c.Self().Number, At: c.At(), Condition: *x.Own})
 	}
 	sendConditions(c)
+	sendCalls(c)
 	return nil
 }
 
@@ -41,7 +42,7 @@ const (
 )
 
 // takeConditions stores conditions from below. A site is believed only about its own subtree.
-func takeConditions(c *apply.Change, x conditionsOp, o *op.Op, _ uint64) error {
+func takeConditions(c *apply.Change, x conditionsOp, o *op.Op, seq uint64) error {
 	if len(x.Sites) > conditionsInOp {
 		return refuse.Bad("bad_payload", "an op has at most %d conditions", conditionsInOp)
 	}
@@ -61,6 +62,10 @@ func takeConditions(c *apply.Change, x conditionsOp, o *op.Op, _ uint64) error {
 		if t.Within(s.Site, o.Origin) && state.IsDate(s.At) {
 			s.Path = s.Path.Or(tree.SetOf(s.Site, o.Origin))
 			s.Condition.Links = limitExtraLinks(t, s)
+			if s.Site == o.Origin && state.IsUpgraded(c) && !takesNewestCalls(c, o, seq) {
+				stored, _ := kv.Get[state.SiteCondition](c, state.ConditionsKey().Site(s.Site))
+				s.Condition.Calls = stored.Condition.Calls // a thin link has brought newer ones while this op waited
+			}
 			believed = append(believed, s)
 		}
 	}
@@ -112,6 +117,9 @@ func sendConditions(c *apply.Change) {
 		if s, there := kv.Get[state.SiteCondition](c, state.ConditionsKey().Site(left[0])); there {
 			if apply.MayRun04(c, owed.To) {
 				s.Condition.Calls = nil
+			}
+			if s.Site == c.Self().Number && state.IsUpgraded(c) {
+				noteCallsInConditions(c, owed.To, s.Condition.Calls.Short())
 			}
 			x.Sites, octets = append(x.Sites, s), octets+len(c.Encode(s))
 		}

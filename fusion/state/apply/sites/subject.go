@@ -16,8 +16,11 @@ func ConditionSubject() apply.Subject {
 				UsesNew: func(x state.ConditionReport) bool { return x.Own != nil && x.Own.Calls != nil },
 			},
 		},
-		Ops:   apply.Ops{op.ConditionsTold: apply.OnOp[conditionsOp]{Thin: op.Later, FromSite: takeConditions, Vital: true}},
-		Again: apply.Resenders{state.ConditionsRef: conditionsAgain},
+		Ops: apply.Ops{
+			op.ConditionsTold: apply.OnOp[conditionsOp]{Thin: op.Later, FromSite: takeConditions, Vital: true},
+			op.CallsCounted:   apply.OnOp[state.OpenCalls]{Claim: callsClaim, FromSite: takeCalls, Vital: true},
+		},
+		Again: apply.Resenders{state.ConditionsRef: conditionsAgain, state.OpenCallsRef: callsAgain},
 	}
 }
 
