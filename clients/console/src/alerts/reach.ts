@@ -4,7 +4,7 @@ import { useQueue } from '../queue/store'
 import { siteOf, undialled } from '../record/find'
 import { useLink } from '../session/link'
 import { isElsewhere } from '../sites/person'
-import { useWays } from '../thin/ways'
+import { useWaiting, useWays } from '../thin/ways'
 import type { Alert } from '../wire/types'
 import { fromTerminal } from './presses'
 import { useAlerts } from './store'
@@ -14,7 +14,7 @@ import { personAndSite } from './way'
 export interface Reach {
   /** Nothing gets to the sender's site. */
   cutOff: boolean
-  /** That site was cut off before it could hear that the alert is taken. */
+  /** That site was cut off before it could hear that the alert is taken, or hasn't answered that news on a thin link. */
   unheard: boolean
   /** The sender's field terminal has no IP link. */
   unlinked: boolean
@@ -41,14 +41,19 @@ export function useReach(): (a: Alert) => Reach {
     const to = alerts.open.filter(isUnlinked).map((a) => a.unit).sort()
     return to.length ? { to, text: '', precedence: 'flash' } : undefined
   })
+  const untold = useWaiting<Alert>(() => {
+    const taken = alerts.open.filter((a) => isElsewhere(a.unit) && a.state === 'acknowledged').map((a) => a.id)
+    return taken.length ? { path: '/untold-takings', about: taken } : undefined
+  })
   function isUnlinked(a: Alert): boolean { return fromTerminal(a) && link.up && !people.isOnline(a.unit) }
   return (a) => {
     const [site, unlinked] = [siteOf(a.unit), isUnlinked(a)]
     const cutSince = isElsewhere(a.unit) ? cuts.value.get(site) : undefined
     const cutOff = cutSince !== undefined
     const takenElsewhere = a.state === 'acknowledged' && personAndSite(a.acked_by).site !== site
+    const takenInTheDark = cutOff && (a.acked_at ?? 0) > cutSince - NOTICED_WITHIN_MS
     return {
-      cutOff, unlinked, unheard: cutOff && takenElsewhere && (a.acked_at ?? 0) > cutSince - NOTICED_WITHIN_MS,
+      cutOff, unlinked, unheard: takenElsewhere && (takenInTheDark || untold.value.some((x) => x.id === a.id)),
       textOnly: unlinked ? terminalWays.value.length > 0 : !cutOff && ways.value.some((w) => w.site === site),
       mobile: people.mobilesOf(a.unit).at(0),
     }

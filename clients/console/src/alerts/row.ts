@@ -21,10 +21,11 @@ export function titleOfAlert(a: Alert): string {
   return dotted(kindName({ kind: 'sos' }), hasSender(a) && senderName(a), site)
 }
 
-/** Says that the sender's site is cut off, or nothing. */
+/** Says that the sender's site is cut off, or may not know of the taking, or nothing. */
 export function cutWords(a: Alert, { cutOff, unheard }: Reach): string {
   if (!unheard && !(cutOff && a.state === 'raised')) return ''
-  return i18n.global.t(unheard ? 'alerts.unheard' : 'alerts.cut_off', { site: siteName(siteOf(a.unit)) })
+  const words = cutOff ? (unheard ? 'unheard' : 'cut_off') : 'untold'
+  return i18n.global.t(`alerts.${words}`, { site: siteName(siteOf(a.unit)) })
 }
 
 export function isPhoneOffline(a: Alert): boolean {

@@ -5,6 +5,7 @@ import { useFloor } from '../floor/store'
 import EndExercise from '../plans/EndExercise.vue'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
+import WayLines from '../thin/WayLines.vue'
 import { ask } from '../ui/ask'
 import { useBusy } from '../ui/busy'
 import { useDraft } from '../ui/draft'
@@ -48,6 +49,10 @@ const cutOff = computed(() => cutOffFrom(groups.value))
 watch(groups, () => {
   for (const n of groups.value) void Promise.allSettled([record.needMembers(n), leftOut.load(n)])
 }, { immediate: true })
+const unsent = computed(() => {
+  const body = { groups: receivers.value, text: text.value.trim(), also: leftOut.of(receivers.value) }
+  return body.groups.length && body.text ? { path: '/ways/order', body, to: body.groups } : undefined
+})
 
 function discard(): void {
   draft.clear()
@@ -78,6 +83,7 @@ const give = () => run(async () => {
       <NumberPicker v-model="receivers" :kinds="['group']" data-testid="order-groups" />
       <small v-if="groups.length > receivers.length" class="dim">{{ $t('order.patched', { groups: names }) }}</small>
       <input v-model="text" maxlength="100" required data-testid="order-text" :aria-label="$t('order.words')" />
+      <WayLines class="warn" :of="unsent" />
       <b v-if="refusal" class="bad" role="alert" data-testid="order-refused">{{ refusal }}</b>
     </form>
     <template #actions>

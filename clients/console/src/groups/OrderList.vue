@@ -8,6 +8,7 @@ import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { useSites } from '../sites/store'
 import FromBackup from '../status/FromBackup.vue'
+import WayLines from '../thin/WayLines.vue'
 import type { RollCall } from '../wire/types'
 import LaterOrders from './LaterOrders.vue'
 import MissingNames from './MissingNames.vue'
@@ -32,6 +33,7 @@ const signalOnly = computed(() => summary.value?.signal_only?.join('、'))
   <LaterOrders :order="order.id" />
   <b v-if="unrecorded" class="warn" data-testid="order-unrecorded">{{ reachWords.order.unrecorded }}</b>
   <span v-if="order.site" data-testid="order-from">{{ reachWords.order.from(sites.nameOf(order.site)) }}</span>
+  <WayLines v-if="!order.site && order.message" class="warn" :of="order.message" :sent="order.start" />
   <MissingNames :order="order" />
   <b v-if="signalOnly" class="warn" data-testid="order-signal-only">{{ reachWords.order.signalOnly(signalOnly) }}</b>
   <OrderCalls v-if="session.has('admit_call') && !order.end" :order="order" :signal-only="summary?.signal_only" />

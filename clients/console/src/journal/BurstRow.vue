@@ -6,9 +6,12 @@ import SpeechMark from '../floor/SpeechMark.vue'
 import PersonName from '../people/PersonName.vue'
 import HomeSite from '../sites/HomeSite.vue'
 import { useRecord } from '../record/store'
+import WayLines from '../thin/WayLines.vue'
+import { wayWords } from '../thin/words'
 import Precedence from '../ui/Precedence.vue'
 import { octets, span, stamp } from '../ui/time'
 import type { Burst } from '../wire/types'
+import { heard } from './heard'
 import HeardMarks from './HeardMarks.vue'
 import FileButton from '../duty/FileButton.vue'
 import { outline, peaksOf } from './peaks'
@@ -32,6 +35,7 @@ const lateness = computed(() => {
   if (b.value.arrived) return t(props.compact ? 'journal.late_short' : 'journal.late')
   return coming.value?.gone ? t('journal.late_gone') : t('journal.late_coming', { have: octets(coming.value?.have ?? 0), size: octets(b.value.size) })
 })
+const isAwaited = computed(() => record.carriages.get(b.value.id)?.some((c) => heard(c) === 'waiting'))
 const endCause = computed(() => {
   const cause = b.value.call && b.value.end_cause === 'left' ? 'hung_up' : b.value.end_cause
   return te(`end.${cause}`) ? t(`end.${cause}`) : cause
@@ -78,6 +82,7 @@ function seek(e: MouseEvent) {
       <span v-if="active && replay.failed" class="bad">{{ $t('journal.failed') }}</span>
       <FileButton v-if="!compact" quiet :thing="{ kind: 'burst', key: b.id }" :title="`${b.name} ${where}`" />
     </span>
+    <WayLines v-if="isAwaited" class="warn ways" :of="b.id" :sent="b.start" :part="wayWords.file.small.voice" />
   </div>
 </template>
 
@@ -87,6 +92,7 @@ function seek(e: MouseEvent) {
   align-items: center; padding: .2rem .4rem; border-bottom: 1px solid var(--line);
 }
 .compact { grid-template-columns: auto auto minmax(0, 1fr) auto auto; grid-template-areas: "p n g h d" "p w w w t"; gap: .1rem .5rem; }
+.ways { grid-column: 1 / -1; }
 .compact button { grid-area: p; }
 .compact b { grid-area: n; }
 .compact :deep(.heard) { grid-area: h; }

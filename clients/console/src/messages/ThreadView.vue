@@ -25,7 +25,7 @@ const session = useSession()
 const status = useStatus()
 const box = ref<HTMLElement>()
 const inner = ref<HTMLElement>()
-const { items, more, wholeSince, readOlder } = useHistory(props.number)
+const { items, more, wholeSince, readOlder, reading } = useHistory(props.number)
 /** The button for older items stands where the gaps begin. */
 const firstWhole = computed(() => more.value && items.value.find((x) => x.at >= wholeSince.value)?.id)
 const shown = computed(() => messages.threads.get(props.number) ?? [])
@@ -71,11 +71,11 @@ function showUrgent() {
 onMounted(() => { keepAtBottom(); markRead() }) // known messages are seen even if loading fails
 useEvent('visibilitychange', markRead, document)
 for (const type of ['pointermove', 'pointerdown', 'keydown', 'wheel'] as const) useEvent(type, () => { if (markReadOnInput) markRead() })
-onMounted(() => void attempt(async () => {
-  await readOlder()
+// A later reading is none of the user's doing, and the desk may be empty by then.
+watch(reading, async (now) => {
   await scrollToBottom()
-  markRead()
-}))
+  if (now === 'done') markRead()
+}, { once: true })
 watch(() => shown.value.length, () => { markReadOnInput = true })
 watch([() => shown.value.at(-1)?.id, () => waiting.value.length], scrollToBottom)
 </script>
@@ -93,7 +93,8 @@ watch([() => shown.value.at(-1)?.id, () => waiting.value.length], scrollToBottom
   </button>
   <div ref="box" class="scroll grow" tabindex="0" role="region" :aria-label="record.nameOf(number)" data-testid="message-list" @scroll.passive="onScroll">
     <div ref="inner" class="col">
-      <p v-if="!items.length && !waiting.length" class="empty">{{ $t('messages.none') }}</p>
+      <p v-if="reading === 'failed'" class="warn" data-testid="history-failed">{{ $t('messages.history_failed') }}</p>
+      <p v-else-if="reading === 'done' && !items.length && !waiting.length" class="empty">{{ $t('messages.none') }}</p>
       <template v-for="{ id, message, burst } in items" :key="id">
         <button v-if="id === firstWhole" class="small" @click="attempt(readOlder)">{{ $t('messages.older') }}</button>
         <MessageItem v-if="message" :message="message" :show-to="!messages.threadsOf(message).includes(number)" />

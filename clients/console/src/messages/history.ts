@@ -1,11 +1,13 @@
-import { computed, reactive } from 'vue'
+import { computed, onScopeDispose, reactive, ref, watch } from 'vue'
 import { useRecord } from '../record/store'
+import { WireError } from '../wire/http'
 import type { Burst, ID, Message, Num } from '../wire/types'
 import { useMessages } from './store'
 
 export type Item = { id: ID; at: number } & ({ message: Message; burst?: never } | { burst: Burst; message?: never })
 
 const PAGE = 50
+const RETRY_MS = 3000
 
 /** Puts the bursts between the messages by their time. The messages keep their order, which no wrong clock upsets. */
 export function interleave(messages: Message[], bursts: Burst[]): Item[] {
@@ -46,5 +48,21 @@ export function useHistory(number: Num) {
     const times = [...unfinished.values()].map((x) => (x && ('start' in x ? x.start : x.at)) ?? 0)
     return Math.max(0, ...times)
   })
-  return { items, wholeSince, readOlder, more: computed(() => unfinished.size > 0) }
+  /** Only a history that was read can be called empty. */
+  const reading = ref<'under_way' | 'failed' | 'done'>('under_way')
+  let retryTimer: ReturnType<typeof setTimeout> | undefined
+  let readings = 0
+  function stopReading(): void { clearTimeout(retryTimer); readings++ }
+  async function readNewest(): Promise<void> {
+    const thisReading = readings
+    for (const read of lists) unfinished.set(read, undefined)
+    const error = await readOlder().then(() => undefined, (err: unknown) => err)
+    if (thisReading !== readings) return
+    reading.value = error ? 'failed' : 'done'
+    if (error instanceof WireError && error.transient) retryTimer = setTimeout(() => void readNewest(), RETRY_MS)
+  }
+  // The record empties its lists before it loads them again.
+  watch(() => record.emptyings, () => { stopReading(); reading.value = 'under_way'; void readNewest() }, { immediate: true })
+  onScopeDispose(stopReading)
+  return { items, wholeSince, readOlder, reading, more: computed(() => unfinished.size > 0) }
 }

@@ -17,7 +17,7 @@ import { useVoice } from '../voice/store'
 import { post, WireError } from '../wire/http'
 import { newID } from '../wire/id'
 import type { Attachment, HeldMessage, Message, Num, Precedence, Receipt, ReceiptState } from '../wire/types'
-import { isOrdinary, receiptStates, type ShownMessage } from './message'
+import { awaitsDelivery, isOrdinary, isUrgent, receiptStates, type ShownMessage } from './message'
 import { isTakenAtDesk, readerOf, waitsForReader } from '../record/inbox'
 import { isProvisional } from '../record/provisional'
 import { keepUnsent } from './unsent'
@@ -48,7 +48,6 @@ const RESEND_DELAY_MS = 3000
 /** Faults of a refused message. The site remembers its ID with the refusal, so a retry needs a new ID. */
 const refusals = ['bad_request', 'not_allowed', 'not_found', 'conflict']
 const flash: Precedence[] = ['flash-override', 'flash']
-const urgent: Precedence[] = [...flash, 'immediate']
 
 const draftOf = (m: Message): Draft =>
   ({
@@ -166,7 +165,12 @@ export const useMessages = defineStore('messages', () => {
   /** Messages whose read receipt was sent from here. The record may not have it yet. */
   const markedRead = reactive(new Set<string>())
   const unread = (m: ShownMessage) => !m.held && !markedRead.has(m.id) && lacksReadReceipt(m)
-  const mustSign = (m: ShownMessage) => !m.held && !!m.sign && lacks(m, 'signed')
+  /** An order can be confirmed on its list too, and its message then gets no receipt. */
+  function isConfirmedOrder(m: Message): boolean {
+    const order = record.rollcalls.get(m.order ?? '')
+    return !!order && entryOf(order, session.unit)?.state === 'answered'
+  }
+  const mustSign = (m: ShownMessage) => !m.held && !!m.sign && lacks(m, 'signed') && !isConfirmedOrder(m)
   const unreadCount = (n: Num) => (threads.value.get(n) ?? []).filter(unread).length
   const unsigned = computed(() => [...record.messages.values()].filter((m) => !m.expired && mustSign(m) && m.to.some((t) => ownNumbers.value.includes(t))))
 
@@ -257,11 +261,8 @@ export const useMessages = defineStore('messages', () => {
 
   async function search(q: string): Promise<void> { found.value = q.trim() ? await record.loadMessages({ q, limit: 100 }, 100) : undefined }
 
-  /**
-   * Whether we confirm delivery: for direct, urgent and to-be-signed messages. For other group messages the
-   * sender is told only who read them.
-   */
-  const wantsDeliveryReceipt = (m: Message) => concernsUs(m) && (m.to.some((t) => ownNumbers.value.includes(t)) || !!m.sign || urgent.includes(m.precedence))
+  /** Of other messages the sender is told only who read them. */
+  const wantsDeliveryReceipt = (m: Message) => concernsUs(m) && (isUrgent(m) || awaitsDelivery(m, ownNumbers.value))
   /** Confirms delivery, also of messages from before the log-in or before this position was taken. */
   async function confirmDelivery(list: Iterable<Message>): Promise<void> {
     for (const m of [...list]) {

@@ -33,19 +33,20 @@ const postponed = computed(() => props.summary?.awaited?.filter((s) => s.postpon
 
 <template>
   <div class="marks" data-testid="sent-marks">
-    <template v-if="summary && sitesMissing">
+    <small v-if="!summary" class="dim" data-testid="only-accepted">{{ words.write.accepted }}</small>
+    <template v-else-if="sitesMissing">
       <b class="warn" data-testid="only-here">{{ onlyHere }}</b>
       <small v-for="why in obstacles" :key="why" class="bad">{{ why }}</small>
       <WayLines v-if="followed" :of="summary.id" />
       <small v-else-if="postponed">{{ reachWords.postponed }}{{ postponed }}</small>
     </template>
     <template v-else>
-      <DeliveryMark v-if="!arrived && !summary?.people.sent" state="sent" />
+      <DeliveryMark v-if="!arrived && !summary.people.sent" state="sent" />
       <DeliverySummary
-        v-if="summary" :tally="summary.people" :unreached="unreached" :named-above="folded"
+        :tally="summary.people" :unreached="unreached" :named-above="folded"
         :needs-confirmation="summary.needs_confirmation"
       />
-      <div v-if="summary && recipientCount(summary.sites)" class="marks">
+      <div v-if="recipientCount(summary.sites)" class="marks">
         <small>{{ reachWords.sites }}</small><DeliverySummary :tally="summary.sites" />
       </div>
     </template>

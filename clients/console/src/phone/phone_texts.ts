@@ -107,6 +107,7 @@ export const zh = {
     text: '写消息', album: '相册', voice: '按住录音', recording: '松开发送', original: '随后发送原图', nothing: '还没有消息', report: '快速报告',
     no_files: (others: string[]) => `照片、语音等附件还没有传到${others.join('、')}。`,
     file_coming: '还没有传到本站',
+    accepted: '本站已受理',
     only_here: (here: string, others: string[]) => `${here || '本站'}已收到。${others.join('、') || '其他站点'}还没有收到。`,
     cut_text: '对讲时信号不好，补发整段语音',
     place: (p: string) => `位置 ${p}`, late: (at: string) => `（${at} 写）`, photo_text: '照片', voice_text: '语音留言', original_text: '原图', note: '语音',
@@ -329,6 +330,7 @@ export const en: typeof zh = {
   write: {
     no_files: (others) => `The attachment has not reached ${others.join(', ')} yet.`,
     file_coming: 'Not at this site yet',
+    accepted: 'Accepted by your site',
     only_here: (here, others) => `${here || 'Your site'} has it. `
       + `${others.join(', ') || 'Other sites'} ${others.length === 1 ? 'doesn’t' : 'don’t'} yet.`,
     text: 'Write a message', album: 'Album', voice: 'Hold to record',

@@ -1,9 +1,10 @@
 import { defineStore } from 'pinia'
 import { computed, watch } from 'vue'
+import { awaitsDelivery, isUrgent } from '../messages/message'
 import { hereSince, STANDS_MS } from '../record/inbox'
 import { useSession } from '../session/store'
 import { useVoice } from '../voice/store'
-import type { Message } from '../wire/types'
+import type { ID, Message } from '../wire/types'
 import { useAccount } from './account'
 import { useFeed } from './feed'
 import { useOutbox } from './outbox/store'
@@ -34,6 +35,15 @@ export const useUnread = defineStore('unread', () => {
     useVoice().tones.sound('message')
     navigator.vibrate?.(150)
   })
+  // An urgent message gets no receipt in a pocket, so that its sender is told to telephone.
+  const reported = new Set<ID>()
+  watch(list, (unread) => {
+    for (const m of unread.filter((x) => !isUrgent(x) && awaitsDelivery(x, [account.unit]))) {
+      if (reported.has(m.id) || feed.receipts.get(m.id)?.state === 'delivered') continue
+      reported.add(m.id)
+      void outbox.write({ kind: 'receipt', message: m.id, state: 'delivered' }).catch(() => reported.delete(m.id))
+    }
+  }, { immediate: true })
 
   /** Tells the senders of the messages in view that they were read. */
   function read(inView: (m: Message) => boolean): void {

@@ -73,6 +73,8 @@ export const useRecord = defineStore('record', () => {
     for (const [user, name] of Object.entries(names)) farNames.set(user, name)
   }
   const loaded = ref(false)
+  /** Counts how often all lists were emptied, so that a page can read its own again. */
+  const emptyings = ref(0)
   const failed = ref<unknown>()
   /** Puts events in order by their sequence numbers, and finds gaps. */
   const sequencer = new Resume()
@@ -331,6 +333,7 @@ export const useRecord = defineStore('record', () => {
     for (const t of [...Object.values(tables), people, farNames, receipts, carriages, shared, groupsWithMembers]) t.clear()
     directory.clear()
     loaded.value = false
+    emptyings.value++
     loadGeneration++
   }
 
@@ -392,7 +395,7 @@ export const useRecord = defineStore('record', () => {
   return {
     statuses, siteNames,
     groups, units, users, extensions, positions, members, patches, alerts, messages, receipts, bursts, calls, rollcalls, conferences, attendees, minutes,
-    contents, carriages, overlays, requests, shared, loaded, failed, behind, groupList, watched, currentNumber, isGone,
+    contents, carriages, overlays, requests, shared, loaded, emptyings, failed, behind, groupList, watched, currentNumber, isGone,
     everybody, unitList, positionList, connect, after, watch, clear, load, personOf, people, fixes, layers, lost, loadBursts,
     loadMembers, needMembers, needNames, unnamed, userAt, learnNames,
     loadMessages, loadOwnMessages, loadReceipts, nameOf, naming, patchOf,

@@ -6,6 +6,7 @@ import DeliverySummary from '../delivery/DeliverySummary.vue'
 import { useGateways } from '../gateways/store'
 import LaterOrders from '../groups/LaterOrders.vue'
 import { useSession } from '../session/store'
+import WayLines from '../thin/WayLines.vue'
 import { attempt } from '../ui/fault'
 import { now } from '../ui/time'
 import { deliveryOf, endedThere, stateOfOutlet, stateOfSite, withheld } from './delivery'
@@ -109,6 +110,7 @@ function open(who: UnreachedLine): void {
     <section v-if="siteStates.length" data-testid="delivery-sites">
       <h3>{{ $t('warnings.part.sites') }}</h3>
       <DeliverySummary :tally="tallyOf(siteStates)" :unreached="withAdvice(unreachedSites)" />
+      <WayLines v-if="silentSites.length" class="warn" :of="notice.id" :sent="notice.at" />
     </section>
     <section v-if="outlets.length" data-testid="delivery-outlets">
       <h3>{{ $t('warnings.part.outlets') }}</h3>
@@ -142,7 +144,7 @@ section {
   display: grid; grid-template-columns: auto minmax(0, 1fr); gap: 0 var(--space-3); align-items: baseline;
   align-content: start;
 }
-section > b { grid-column: 2; font-size: .9rem; }
+section > b, section > small { grid-column: 2; font-size: .9rem; }
 .parts.panel { max-height: 24vh; padding: .4rem .8rem; font-size: var(--type-small); }
 p { flex-basis: 100%; }
 h3, p { margin: 0; font-size: 1rem; }

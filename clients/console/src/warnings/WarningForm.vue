@@ -8,11 +8,12 @@ import CallTime from '../lines/CallTime.vue'
 import { unlessHeld, useHeldForms } from '../signoff/held'
 import { useSignoffs } from '../signoff/store'
 import { useSites } from '../sites/store'
+import WayLines from '../thin/WayLines.vue'
 import { datesAreValid } from '../ui/dates'
 import DateField from '../ui/DateField.vue'
 import { ask } from '../ui/ask'
 import { attempt, explain } from '../ui/fault'
-import { WireError, post } from '../wire/http'
+import { WireError, post, query } from '../wire/http'
 import { newID } from '../wire/id'
 import type { NoticeInfo } from '../wire/types'
 import HazardField from '../wording/HazardField.vue'
@@ -43,10 +44,12 @@ const { t } = useI18n()
 const typedArea = ref('')
 /** What the form still lacks. There is no preview without a hazard, complete shapes, or the named recipients. */
 const missingField = computed(() => lacks(form.value) ?? (typedArea.value.trim() ? 'typed_area' : undefined))
-// The server makes the preview. `fresh`: it matches the form as it is now.
-const { preview, fresh, failed } = usePreview(() => (missingField.value === 'hazard' || missingField.value === 'shape' || missingField.value === 'named'
+const draft = computed(() => (missingField.value === 'hazard' || missingField.value === 'shape' || missingField.value === 'named'
   ? undefined
-  : draftOf(form.value, warnings.nameOf)), () => form.value.earlier?.id)
+  : draftOf(form.value, warnings.nameOf)))
+// The server makes the preview. `fresh`: it matches the form as it is now.
+const { preview, fresh, failed } = usePreview(() => draft.value, () => form.value.earlier?.id)
+const unsent = computed(() => draft.value && { path: '/ways/warning' + query({ updates: form.value.earlier?.id }), body: draft.value })
 const speech = computed(() => (fresh.value
   ? { text: preview.value!.spoken, exercise: preview.value!.exercise }
   : undefined))
@@ -147,6 +150,7 @@ async function discard(): Promise<void> {
       <section class="panel scroll col">
         <AudienceFields v-model="form" :narrowest="form.earlier && reachOf(form.earlier)" />
         <p v-for="line in readers" :key="line" class="warn" data-testid="warning-readers">{{ line }}</p>
+        <WayLines class="warn" :of="unsent" />
         <DeliverySummary v-if="!missingField && unreachableCount" :tally="{}" :unreached="unreachableLines" data-testid="warning-unreached" />
         <VoiceField v-model="form.recording" v-model:busy="isRecording" :mute="preview?.no_speech" :speech="speech" />
         <label class="field"><span>{{ $t('warnings.form.issuer') }}</span><input v-model="form.issuer" :placeholder="session.site?.name" /></label>

@@ -60,6 +60,22 @@ it('repeats the sound of a flash message until its thread is opened', async () =
   hide()
 })
 
+it("calls no conversation empty that it couldn't read, and reads it again after the record was emptied", async () => {
+  let answer = () => new Response('{"error":{"fault":"busy","reason":"no_leader"}}', { status: 503 })
+  vi.stubGlobal('fetch', () => Promise.resolve(answer()))
+  const hide = show(ThreadView, { number: 10100 })
+  const textAfter = async (ms: number) => { await vi.advanceTimersByTimeAsync(ms); return at('message-list').textContent }
+  expect(at('message-list').textContent).toBe('')
+  expect(await textAfter(1000)).toBe('消息记录读取失败，显示可能不全。')
+  const refusal = answer
+  answer = () => new Response('{"items":[]}')
+  expect(await textAfter(5000)).toBe('还没有消息')
+  answer = refusal
+  useRecord().clear()
+  expect(await textAfter(1000)).toBe('消息记录读取失败，显示可能不全。')
+  hide()
+})
+
 it('stops the sound when somebody returns to the open thread', async () => {
   const visibility = vi.spyOn(document, 'visibilityState', 'get').mockReturnValue('hidden')
   const hide = show(ThreadView, { number: 10100 })

@@ -14,7 +14,7 @@ import { useSession } from '../../src/session/store'
 import { useLink } from '../../src/session/link'
 import * as asking from '../../src/ui/ask'
 import type { Incoming } from '../../src/wire/socket'
-import type { Me, RollCall, RollEntry } from '../../src/wire/types'
+import type { Me, Message, RollCall, RollEntry } from '../../src/wire/types'
 import { at, everyAt, show, showQueue } from './page'
 
 const order = (id: string, more: Partial<RollCall> = {}, entry: Partial<RollEntry> = {}): RollCall => ({
@@ -124,6 +124,15 @@ it("can be confirmed by a listener who isn't a member of the group", async () =>
     await vi.waitFor(() => expect(rowOf(id)).toBeNull())
   }
   expect(posts.map(([path]) => path)).toEqual(['/messages/m-a/receipts', '/orders/a/reached', '/messages/m-over/receipts'])
+})
+
+it("doesn't ask again in its message once it is confirmed on its list", async () => {
+  lists = { '/roll-calls': [order('a')] }
+  await loadPage()
+  const text = { id: 'm-a', from: 10102, to: [10001], sign: true, precedence: 'flash', order: 'a' } as Message
+  expect(useMessages().mustSign(text)).toBe(true)
+  handlers.get('event')!({ t: 'event', seq: 1, type: 'roll_call', key: 'a', data: order('a', {}, { state: 'answered' }) })
+  await vi.waitFor(() => expect(useMessages().mustSign(text)).toBe(false))
 })
 
 it('keeps the reason of a refused order in its form', async () => {

@@ -1,11 +1,15 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { createApp, effectScope, ref } from 'vue'
+import OrderDialog from '../../src/groups/OrderDialog.vue'
+import OrderList from '../../src/groups/OrderList.vue'
+import BurstRow from '../../src/journal/BurstRow.vue'
 import { useMatterRows } from '../../src/matter/matters'
 import StationTable from '../../src/gateways/StationTable.vue'
 import { i18n } from '../../src/i18n'
 import { inOrder } from '../../src/phone/chat/entries'
 import { useComing } from '../../src/phone/coming'
+import SentMarks from '../../src/phone/SentMarks.vue'
 import { useRecord } from '../../src/record/store'
 import { useLink } from '../../src/session/link'
 import { useSession } from '../../src/session/store'
@@ -13,8 +17,12 @@ import { useSites } from '../../src/sites/store'
 import { title } from '../../src/situation/words'
 import { useFileWays, useWays } from '../../src/thin/ways'
 import { draftFileTexts, fileWayText, wayText } from '../../src/thin/words'
+import { blank } from '../../src/warnings/form'
+import NoticeDelivery from '../../src/warnings/NoticeDelivery.vue'
+import WarningForm from '../../src/warnings/WarningForm.vue'
 import * as http from '../../src/wire/http'
-import type { Alert, FileWay, Group, Message, SiteInfo, ThinWay } from '../../src/wire/types'
+import type { Alert, Carriage, FileWay, Group, Message, SiteInfo, ThinWay } from '../../src/wire/types'
+import { at, show } from './page'
 
 const way: ThinWay = { site: 2, name: '松阳县', state: 'in_line', bearer: 'beidou' }
 let scope = effectScope()
@@ -44,6 +52,65 @@ it("asks once for a pause in typing, and forgets another recipient's way", async
   draft.value.to = [10100]
   await vi.advanceTimersByTimeAsync(1)
   expect(ways.value).toEqual([])
+})
+
+it("keeps the last way while the server can't answer, and drops it after a refusal", async () => {
+  const get = vi.spyOn(http, 'get').mockResolvedValueOnce({ items: [way] }).mockRejectedValue(new http.WireError('cut_off', 'no_leader'))
+  const up = ref(true)
+  vi.spyOn(useLink(), 'up', 'get').mockImplementation(() => up.value)
+  const ways = scope.run(() => useWays(() => 'm1'))!
+  await vi.advanceTimersByTimeAsync(20e3)
+  up.value = false
+  await vi.advanceTimersByTimeAsync(20e3)
+  expect(ways.value).toEqual([way])
+  get.mockRejectedValue(new http.WireError('not_found', 'message_unknown'))
+  up.value = true
+  await vi.advanceTimersByTimeAsync(1000)
+  expect(ways.value).toEqual([])
+})
+
+it("doesn't call a phone's message sent while its delivery is unknown", () => {
+  const hide = show(SentMarks)
+  expect(at('sent-marks').textContent).toBe('本站已受理')
+  hide()
+})
+
+const order = { id: 'o', group: 10100, start: 1, order: '撤离', message: 'm', called: [] }
+it.each([
+  ['an order before it is given', '/ways/order', OrderDialog, { to: [10100] }, ''],
+  ['an order that is given', '/ways/m', OrderList, { order }, ''],
+  ['a warning before it is issued', '/ways/warning', WarningForm, { modelValue: { ...blank(), hazard: '11B01', colour: 'red' } }, ''],
+  ['a warning that is issued', '/ways/n', NoticeDelivery, { notice: { id: 'n', at: 1, kind: 'issued' } }, ''],
+  ['a burst', '/ways/b', BurstRow, { burst: { id: 'b', talker: 10001, start: 1, duration_ms: 1000, precedence: 'routine' } }, '低音质语音：'],
+])('tells the wait of %s', async (_, path, page, props, part) => {
+  const answer = (asked: string) => {
+    if (asked === '/notices/n') return Promise.resolve({ silent: [{ site: 2 }] })
+    if (asked === '/warnings/preview') return Promise.reject(new http.WireError('busy', 'no_leader'))
+    return Promise.resolve({ items: asked === path ? [{ ...way, place: 2, wait_ms: 245e3 }] : [] })
+  }
+  vi.spyOn(http, 'get').mockImplementation(answer)
+  vi.spyOn(http, 'post').mockImplementation(answer)
+  vi.spyOn(http, 'all').mockResolvedValue([])
+  useRecord().carriages.set('b', [{ message: 'b', site: 2, state: 'waiting' } as Carriage])
+  const hide = show(page, props)
+  await vi.advanceTimersByTimeAsync(1000)
+  expect(at('ways').textContent).toBe(`${part}经北斗发往松阳县，排第 2 位，约 4 分钟`)
+  hide()
+})
+
+it("says that a caller's site may not know of the taking, until it has answered", async () => {
+  const alert = { id: 'a', unit: 20001, state: 'acknowledged', acked_by: 'dora', acked_at: 2, raised: 1 } as Alert
+  vi.spyOn(http, 'post').mockResolvedValue({ items: [way] })
+  const get = vi.spyOn(http, 'get').mockImplementation((path) => Promise.resolve({ items: path === '/untold-takings' ? [alert] : [] }))
+  useSession().site = { number: 1 } as SiteInfo
+  useSites().names.set(2, '大东坝镇')
+  useRecord().alerts.set('a', alert)
+  const { rows } = scope.run(useMatterRows)!
+  await vi.advanceTimersByTimeAsync(1000)
+  expect(rows()[0].line).toContain('大东坝镇尚无回音，可能还不知道已有人接手')
+  get.mockResolvedValue({ items: [] })
+  await vi.advanceTimersByTimeAsync(5000)
+  expect(rows()[0].line).not.toContain('不知道')
 })
 
 it.each([[[way], false], [[], true]])('offers speech with a caller only on fast links', async (items, offered) => {
