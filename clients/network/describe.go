@@ -64,7 +64,7 @@ func (s *survey) nearer(site fusion.Site) fusion.Site {
 }
 
 func (s *survey) addCondition(row *wire.NetworkSite) {
-	if c := s.conditions[row.Site]; c != nil && c.At != 0 { // else a thin link has brought only its open calls
+	if c := s.conditions[row.Site]; c != nil {
 		row.Release = cmp.Or(row.Release, c.Condition.Release)
 		for _, word := range c.Condition.Problems {
 			if word == DeskEmpty {
@@ -74,7 +74,8 @@ func (s *survey) addCondition(row *wire.NetworkSite) {
 			}
 		}
 		row.HasLines = len(c.Condition.Lines) > 0
-		row.Unsent, row.Reported, row.Stale = s.link(row.Site, row.Parent).Waiting, c.At, !s.current.Has(row.Site)
+		row.Unsent, row.Reported = s.link(row.Site, row.Parent).Waiting, c.At
+		row.Stale = c.At != 0 && !s.current.Has(row.Site) // without a time, a thin link has brought only its open calls
 	}
 }
 
