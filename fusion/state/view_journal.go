@@ -148,6 +148,25 @@ func (v *View) Alerts(f AlertFilter) ([]Alert, error) {
 	return newest(v, table.AlertTime.Key(), span{f.From, f.To, f.Before, f.Limit}, v.Alert, func(a Alert) Millis { return a.Raised }, nil)
 }
 
+// recentAlerts is more than a county raises in a night.
+const recentAlerts = 2000
+
+// RecentAlerts returns those of the latest alerts whose IDs fit.
+func (v *View) RecentAlerts(fits func(fusion.ID) bool) ([]Alert, error) {
+	return kv.Ask(v.r, func(r kv.Source) (found []Alert) {
+		left := recentAlerts
+		kv.Scan(r, table.AlertTime.Key(), nil, true, func(k kv.Key, _ []byte) bool {
+			if fits(k.LastID()) {
+				a, _ := kv.Get[Alert](r, table.Alert.OfID(k.LastID()))
+				found = append(found, a)
+			}
+			left--
+			return left > 0
+		})
+		return found
+	})
+}
+
 // Alert returns an alert.
 func (v *View) Alert(id fusion.ID) (Alert, error) {
 	return one[Alert](v, table.Alert.OfID(id), "alert_unknown", "alert")

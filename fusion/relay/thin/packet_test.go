@@ -3,6 +3,7 @@ package thin
 import (
 	"bytes"
 	"math/rand/v2"
+	"reflect"
 	"slices"
 	"testing"
 
@@ -50,7 +51,7 @@ func TestAUnitOpensOnlyUnchangedInItsContextAndWithItsKey(t *testing.T) {
 	contexts := []record.Context{{From: 4, To: 3}, ctx}
 	for _, unencrypted := range []bool{false, true} {
 		unit := s.seal(ctx, plain, unencrypted)
-		if in, got, _ := s.open(contexts, unit); in != ctx || !bytes.Equal(got, plain) || bytes.Contains(unit, plain) != unencrypted {
+		if in, got, _ := s.open(contexts, unit); !reflect.DeepEqual(in, ctx) || !bytes.Equal(got, plain) || bytes.Contains(unit, plain) != unencrypted {
 			t.Errorf("%x opens as %q in %+v", unit, got, in)
 		}
 		_, _, byOthers := newSealer([]byte("another pair's")).open(contexts, unit)

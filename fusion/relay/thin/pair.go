@@ -193,15 +193,15 @@ func (p *Pair) open(unit []byte) ([]record.Record, error) {
 	if !genuine {
 		return nil, compact.ErrForged
 	}
+	ctx.Alerts = p.findAlert
 	return record.Decode(ctx, p.cfg.Texts, plain)
 }
 
-// bundleOf converts a record that has arrived. It returns none for a broadcast's op that isn't for this site, and for
-// news of an alert that we lack, which the neighbour will repeat in full.
+// bundleOf converts a record that has arrived. It returns none for a broadcast's op that isn't for this site.
 func (p *Pair) bundleOf(now time.Time, r record.Record) ([]byte, error) {
 	c, dest := r.For(p.cfg.Self)
 	switch {
-	case c == nil || (r.OnlyNews && !p.hasAlertOf(c)):
+	case c == nil:
 		return nil, nil
 	case !dest.Valid() || op.Author(c) == p.cfg.Self:
 		return nil, compact.ErrMalformed
@@ -216,14 +216,14 @@ func (p *Pair) bundleOf(now time.Time, r record.Record) ([]byte, error) {
 	return p.arrived(now, letter, c, dest, err)
 }
 
-func (p *Pair) hasAlertOf(c op.Content) bool {
-	o, isOp := c.(*op.Op)
-	if !isOp {
-		return false
+// findAlert implements record.Alerts.
+func (p *Pair) findAlert(caller fusion.Number, fits func(fusion.ID) bool) (fusion.ID, bool) {
+	found, _ := state.Look(p.cfg.Record, func(v *state.View) ([]state.Alert, error) { return v.RecentAlerts(fits) })
+	found = slices.DeleteFunc(found, func(a state.Alert) bool { return a.Unit != caller })
+	if len(found) != 1 { // after an error too, the neighbour repeats its news in full
+		return fusion.ID{}, false
 	}
-	x, _ := state.OpPayload[state.AlertOp](o) // an unreadable op names no alert
-	_, has := state.Find(p.cfg.Record, (*state.View).Alert, x.Alert)
-	return has
+	return found[0].ID, true
 }
 
 // arrived notes a letter unless there is an error, and returns its bundle for the queue.

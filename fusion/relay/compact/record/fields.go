@@ -5,6 +5,7 @@ import (
 	"crypto/ed25519"
 	"errors"
 	"math"
+	"slices"
 
 	"github.com/fxamacker/cbor/v2"
 
@@ -26,6 +27,7 @@ type coder struct {
 
 	at       int64         // the time of the first op; 0: there was none yet
 	named    uint64        // the incarnation that was named last
+	lastUser string        // the log-in name that was spelt last
 	audience []op.Sequence // of the previous op
 	orders   []fusion.ID   // writing: the orders that the records are about
 	known    []any         // IDs that the values may repeat
@@ -195,7 +197,8 @@ func (c *coder) optional(pointer any, present bool) bool {
 
 func (c *coder) denseContext() dense.Context {
 	base := func(s fusion.Site) uint64 { return uint64(fusion.NewNumber(s.Home(), 0)) }
-	return dense.Context{At: c.at, Known: c.known, Bases: [2]uint64{base(c.From), base(cmp.Or(c.To, c.From))}}
+	known := append(slices.Clip(c.known), c.lastUser)
+	return dense.Context{At: c.at, Known: known, Bases: [2]uint64{base(c.From), base(cmp.Or(c.To, c.From))}}
 }
 
 var errFields = errors.New("a field is missing or doesn't fit")
@@ -240,6 +243,11 @@ func (c *coder) readValues() error {
 			return err
 		}
 	}
+	return nil
+}
+
+// buildPayloads runs what waited for the values.
+func (c *coder) buildPayloads() error {
 	for _, complete := range c.complete {
 		if complete(); c.Bad {
 			return errFields

@@ -98,13 +98,23 @@ func (c *coder) address(n *fusion.Number, author fusion.Site) {
 // loginLetters are those of nearly all log-in names. The text coder is trained on Chinese, and would need more for them.
 const loginLetters = "abcdefghijklmnopqrstuvwxyz._-"
 
-// login codes a user's name: a letter in five bits, and a digit in nine.
+// user codes a log-in name that may be empty. An op, its news and the next op mostly name the same user.
+func (c *coder) user(name *string) {
+	switch {
+	case !c.flag(*name != ""):
+	case c.lastUser != "" && c.flag(*name == c.lastUser):
+		*name = c.lastUser
+	case c.flag(strings.Trim(*name, loginLetters+"0123456789") == ""):
+		c.login(name)
+		c.lastUser = *name
+	default:
+		c.value(name)
+	}
+}
+
+// login codes a letter in five bits, and a digit in nine.
 func (c *coder) login(name *string) {
 	const digit, end = uint64(len(loginLetters)), uint64(len(loginLetters) + 1)
-	if !c.flag(strings.Trim(*name, loginLetters+"0123456789") == "") {
-		c.value(name)
-		return
-	}
 	var read []byte
 	for rest := *name; !c.Bad && len(read) <= op.MaxText; rest = rest[min(1, len(rest)):] {
 		code, value := end, uint64(0)

@@ -17,7 +17,7 @@ import (
 
 // usualTypes take three bits. The list is part of the format.
 var usualTypes = []op.Type{op.MessageSent, op.CircularVouched, op.AlertChanged, op.OrderChanged, op.NoticeSent,
-	op.UnitDefined, op.EvidenceSent}
+	op.UnitDefined, op.MatterTold}
 
 // timeBits hold a time in ms until the year 2039. A later one takes 64.
 const timeBits = 41
@@ -25,10 +25,11 @@ const timeBits = 41
 func (c *coder) op(r *Record, o *op.Op) {
 	c.ends(r, &o.Origin, &o.Incarnation)
 	c.numbers(r, o)
-	if c.opType(&o.Type); o.Type == op.AlertChanged {
-		c.Flag(&r.OnlyNews)
-	}
+	c.opType(&o.Type)
 	switch {
+	case o.Type == op.AlertChanged && c.flag(r.isNews):
+		c.head(o)
+		c.news(o)
 	case o.Type == op.CircularVouched && c.vouched(o):
 	case o.Type == op.NoticeSent && c.warning(o, r.InFull):
 	default:
@@ -178,9 +179,7 @@ func (c *coder) head(o *op.Op) {
 	stamp := uint64(clock.At(o.At))
 	o.HLC = stamp + uint64(c.signed(int64(o.HLC-stamp)))
 	c.optional(&o.Lifetime, o.Lifetime != 0)
-	if c.flag(o.By != "") {
-		c.login(&o.By)
-	}
+	c.user(&o.By)
 	if c.flag(o.Version == 1 && o.Flags == 0 && o.Exercise == "") {
 		o.Version = 1
 		return

@@ -10,7 +10,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/compact"
 	"github.com/guantong-net/guantong/fusion/relay/compact/bits"
 	"github.com/guantong-net/guantong/fusion/relay/op"
-	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
@@ -22,12 +21,11 @@ type Record struct {
 	Signature []byte // the author's, if sites beyond the receiver must believe the letter
 	Note      []byte // a probe, or a note about clocks
 
-	// OnlyNews marks an alert's op without its caller's log-in, words and place. A site that lacks the alert must ignore it.
-	OnlyNews bool
-
 	// Only Encode reads these.
 	Known  op.Known
 	InFull bool // it was sent in vain before, so it relies on nothing that the receivers should know
+
+	isNews bool // an alert's op that dropCall has shortened
 }
 
 // Context is what both ends know.
@@ -36,6 +34,7 @@ type Context struct {
 	// Incarnation is that of From. If it is 0, each record names its own.
 	Incarnation uint64
 	Acked       uint64 // the incarnation of To that an acknowledgement is about, unless it names another
+	Alerts      Alerts // those of To, for Decode; nil: it has none
 }
 
 // MaxRecords limits the records that are coded together.
@@ -54,6 +53,7 @@ func Encode(ctx Context, texts compact.Coder, records []Record) ([]byte, error) 
 	data, err := c.writeValues()
 	if err == nil && len(data) <= compact.MaxFrame {
 		var back []Record
+		ctx.Alerts = alertsIn(short)
 		if back, err = Decode(ctx, texts, data); err == nil && slices.EqualFunc(back, short, sameRecord) {
 			return data, nil
 		}
@@ -61,8 +61,8 @@ func Encode(ctx Context, texts compact.Coder, records []Record) ([]byte, error) 
 	return nil, fmt.Errorf("%d records in %d octets (%v): %w", len(records), len(data), err, compact.ErrTooLarge)
 }
 
-// Decode reads what Encode wrote. It leaves out a warning whose template isn't known here, since the sender will
-// repeat that in full.
+// Decode reads what Encode wrote. It leaves out a warning whose template isn't known here, and news of an alert that
+// isn't, since the sender will repeat those in full.
 func Decode(ctx Context, texts compact.Coder, data []byte) ([]Record, error) {
 	if len(data) > compact.MaxFrame {
 		return nil, compact.ErrTooLarge
@@ -74,12 +74,16 @@ func Decode(ctx Context, texts compact.Coder, data []byte) ([]Record, error) {
 		last = c.record(read[len(read)-1], false)
 		c.Bad = c.Bad || len(read) > MaxRecords
 	}
-	if err := c.readValues(); err != nil {
+	err := c.readValues()
+	if err == nil {
+		err = c.buildPayloads()
+	}
+	if err != nil {
 		return nil, fmt.Errorf("%v: %w", err, compact.ErrMalformed)
 	}
 	var records []Record
 	for _, r := range read {
-		if o, isOp := r.Content.(*op.Op); !isOp || !slices.Contains(c.unknown, o) {
+		if o, isOp := r.Content.(*op.Op); !isOp || !(slices.Contains(c.unknown, o) || isAboutLacking(o)) {
 			records = append(records, *r)
 		}
 	}
@@ -88,7 +92,7 @@ func Decode(ctx Context, texts compact.Coder, data []byte) ([]Record, error) {
 
 func sameRecord(a, b Record) bool {
 	return sameCBOR(a.Content, b.Content) && a.Dest == b.Dest && bytes.Equal(a.Signature, b.Signature) &&
-		bytes.Equal(a.Note, b.Note) && a.OnlyNews == b.OnlyNews
+		bytes.Equal(a.Note, b.Note)
 }
 
 func sameCBOR(a, b any) bool {
@@ -138,18 +142,7 @@ func (r Record) shortened(ctx Context) Record {
 	if o.Type == op.CircularVouched && direct {
 		dropNames(&o, r.Known)
 	}
-	r.OnlyNews = o.Type == op.AlertChanged && direct && r.Known.Subject && dropCall(&o)
+	r.isNews = o.Type == op.AlertChanged && direct && r.Known.Subject && dropCall(&o)
 	r.Content = &o
 	return r
-}
-
-// dropCall takes out of an alert's op what only a site that lacks the alert reads, and reports whether it could.
-func dropCall(o *op.Op) bool {
-	var x state.AlertOp
-	if command.Unmarshal(o.Payload, &x) != nil {
-		return false
-	}
-	x.By, x.Text, x.Lat, x.Lon = "", "", nil, nil
-	o.Payload, _ = command.Marshal(x) // it was just decoded
-	return true
 }

@@ -169,6 +169,49 @@ func TestAWarningThatComesOutDifferentlyIsLeftOutAndSpoilsNothingElse(t *testing
 	}
 }
 
+// taken returns the records that say that the county has taken a township's alert.
+func taken() []record.Record {
+	alert := newOp(op.AlertChanged, dated.Derive("op"), state.AlertOp{Alert: dated, Unit: 41001, By: "u41001", Group: 30704,
+		Text: "三人被困", Lat: new(28.14286), Lon: new(120.28571), Raised: at - 95_000, AckedAt: at, AckedBy: "zhiban"})
+	matter := newOp(op.MatterTold, dated.Derive("told"), map[int]any{1: []fusion.ID{dated}, 2: "zhiban"})
+	matter.Audience[0].Seq++
+	known := op.Known{Subject: true}
+	return []record.Record{{Content: alert, Dest: township, Known: known}, {Content: matter, Dest: township, Known: known}}
+}
+
+// hasAlert is a township that has the alert of taken.
+func hasAlert() record.Context {
+	ctx := down
+	ctx.Alerts = func(caller fusion.Number, fits func(fusion.ID) bool) (fusion.ID, bool) {
+		return dated, caller == 41001 && fits(dated)
+	}
+	return ctx
+}
+
+func TestTakenNamesItsAlertByACheck(t *testing.T) {
+	alone, _ := roundTrip(t, hasAlert(), taken()[0])
+	both, back := roundTrip(t, hasAlert(), taken()...)
+	if len(alone) > 27 || len(both) > 35 {
+		t.Errorf("%d octets, and %d with the matter's news", len(alone), len(both))
+	}
+	want := state.AlertOp{Alert: dated, Unit: 41001, Group: 30704, Raised: at - 95_000, AckedAt: at, AckedBy: "zhiban"}
+	for i, payload := range [][]byte{marshal(want), taken()[1].Content.(*op.Op).Payload} {
+		if got := back[i].Content.(*op.Op).Payload; !bytes.Equal(got, payload) {
+			t.Errorf("record %d: %x", i, got)
+		}
+	}
+}
+
+func TestNewsOfAnUnknownAlertIsLeftOutAndSpoilsNothingElse(t *testing.T) {
+	words := answer()
+	words.ID = dated.Derive("answer")
+	data, _ := roundTrip(t, hasAlert(), append(taken(), record.Record{Content: words, Dest: township})...)
+	back, err := record.Decode(down, texts, data)
+	if err != nil || len(back) != 1 || back[0].Content.(*op.Op).ID != words.ID {
+		t.Errorf("%+v, %v", back, err)
+	}
+}
+
 func vouchedCopy() *op.Op {
 	inner := *answer()
 	inner.Origin, inner.Incarnation, inner.Audience = 1, 1<<32|5, nil
@@ -256,8 +299,10 @@ func FuzzDecode(f *testing.F) {
 	}
 	data, _ := roundTrip(f, down, record.Record{Content: redWarning(func(*warning.Warning) {}), Dest: township})
 	f.Add(data)
+	data, _ = roundTrip(f, hasAlert(), taken()...)
+	f.Add(data)
 	f.Fuzz(func(t *testing.T, data []byte) {
-		records, err := record.Decode(down, texts, data)
+		records, err := record.Decode(hasAlert(), texts, data)
 		if len(records) > record.MaxRecords || (err != nil && records != nil) {
 			t.Errorf("%d records, %v", len(records), err)
 		}
