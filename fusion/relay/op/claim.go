@@ -22,7 +22,7 @@ const (
 type Claim struct {
 	Class   Class
 	Vital   bool          // words from or for somebody who has called for help: they count as flash, and take any bearer
-	Chat    bool          // it counts as Help only because it is for the duty room: it has no words of distress
+	Chat    bool          // if it is Help, orders and warnings pass it: it has no words of distress, or goes down to many
 	Leads   bool          // an order, its call-off or a warning: it goes first among its precedence
 	Sketch  bool          // a photo or speech in small form: it goes as State, but dispatchers see it and may move it
 	Sender  fusion.Number // whose share of the link it uses; 0: nobody's

@@ -150,7 +150,7 @@ func (b *budget) admit(e *queuedLetter, l *link, now time.Time) {
 		e.share = b.shareOf(e)
 		e.rank.turn = e.share.take(now, senderCost*l.profile.airTime(l.size(e)))
 	}
-	if c.Chat && e.rank.class == op.Help { // it has no words of distress, so orders and warnings pass it
+	if c.Chat && e.rank.class == op.Help {
 		e.rank.class, e.rank.lane = op.Words, flashLane
 	}
 	if c.Leads {

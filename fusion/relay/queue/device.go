@@ -50,6 +50,15 @@ type placed struct {
 	isCopy bool
 }
 
+// rank lets new words pass a broadcast's copy or repetition of the same rank, which only a few sites need.
+func (p placed) rank() rank {
+	r := p.letter.rank
+	if (p.isCopy || p.letter.tries > 0) && p.link.mayBroadcast(p.letter) {
+		r.turn = r.turn.Add(yieldFor * p.link.profile.Period)
+	}
+	return r
+}
+
 // inLine is a letter in a device's line, with the same op's letters for other links if a broadcast can serve them all.
 type inLine struct {
 	all  []placed
@@ -61,6 +70,7 @@ func (x inLine) first() *queuedLetter { return x.all[0].letter }
 // line returns the head of the line of some links of a device, in the order in which it goes. Its cost doesn't depend
 // on how much waits behind that.
 func (m *Machine) line(links []*link, limit int) (line []inLine) {
+	var yielding []placed
 	for lane := fusion.Precedence(0); lane <= lastLane && len(line) < limit; lane++ {
 		var found []placed
 		for _, l := range links {
@@ -68,7 +78,13 @@ func (m *Machine) line(links []*link, limit int) (line []inLine) {
 				found = l.appendLane(found, lane, limit-len(line))
 			}
 		}
-		slices.SortStableFunc(found, func(a, b placed) int { return a.letter.rank.compare(b.letter.rank) })
+		if lane == lastLane {
+			found = append(yielding, found...)
+		} else {
+			yielding = append(yielding, slices.DeleteFunc(slices.Clone(found), func(p placed) bool { return !m.repeatYields(p) })...)
+			found = slices.DeleteFunc(found, m.repeatYields)
+		}
+		slices.SortStableFunc(found, func(a, b placed) int { return a.rank().compare(b.rank()) })
 		places := make(map[fusion.ID]int)
 		for _, p := range found {
 			shared := p.link.mayBroadcast(p.letter)

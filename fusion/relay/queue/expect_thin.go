@@ -109,10 +109,12 @@ func (d *load) put(size, packet int64, signs bool) {
 	}
 }
 
-// addCopy adds the packet's worth in which a card will copy a broadcast, since one of its many answers is mostly lost.
-func (d *load) addCopy(x inLine) {
+// addCopy adds the packet's worth in which a card will copy a broadcast, if that goes before a rank. One of a
+// broadcast's many answers is mostly lost.
+func (d *load) addCopy(x inLine, before rank) {
 	l, e := x.all[0].link, x.first()
-	if len(x.all) > 2 && e.rank.class <= op.News && !x.all[0].isCopy && l.profile.Period > 0 {
+	isCopied := len(x.all) > 2 && e.rank.class <= op.News && !x.all[0].isCopy && e.tries == 0 && l.profile.Period > 0
+	if isCopied && (placed{l, e, true}).rank().compare(before) < 0 {
 		packet := int64(l.profile.Packet)
 		d.put(max(min(l.frameSize(e), packet-broadcastOctets), 0), packet, true)
 	}
@@ -127,7 +129,7 @@ func (m *Machine) loadUpTo(l *link, e *queuedLetter) (d load) {
 		receivers = len(line[at].all)
 	} else {
 		at = slices.IndexFunc(line, func(x inLine) bool {
-			return x.lane > lane || (x.lane == lane && len(x.first().activeOn) == 0 && x.first().rank.compare(e.rank) > 0)
+			return x.lane > lane || (x.lane == lane && len(x.first().activeOn) == 0 && x.all[0].rank().compare(e.rank) > 0)
 		})
 		state.SetIf(&receivers, e.copies(), l.streams && l.profile.Broadcast)
 	}
@@ -137,7 +139,7 @@ func (m *Machine) loadUpTo(l *link, e *queuedLetter) (d load) {
 	}
 	for _, x := range ahead {
 		d.add(x.all[0].link, x.first(), len(x.all))
-		d.addCopy(x)
+		d.addCopy(x, e.rank)
 	}
 	if at < 0 && len(line) >= estimatedLine {
 		d.extend(line, m.queuedBefore(l, e))

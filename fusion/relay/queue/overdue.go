@@ -17,6 +17,7 @@ const (
 	// netPatience is the wait for each station of a net, which repeats lost packets itself but is slow to answer.
 	netPatience = 40 * time.Second
 	deadAfter   = 30 // periods
+	yieldFor    = 10 // periods for which a broadcast's copies and repetitions let new words pass
 	probePause  = 15 // periods between two repetitions for a silent neighbour of a shared device
 )
 
@@ -40,6 +41,14 @@ func (c plannedCopy) lane() fusion.Precedence {
 		return lastLane
 	}
 	return c.letter.rank.lane
+}
+
+// repeatYields reports whether a card's repetition of a broadcast lets new words pass. Mostly just one of its many
+// answers was lost. It yields only for a while, so that a busy card can't keep it from a site that lacks it.
+func (m *Machine) repeatYields(p placed) bool {
+	e := p.letter
+	return !p.isCopy && e.tries > 0 && p.link.mayBroadcast(e) && e.rank.class != op.Help && !e.claim.Leads &&
+		m.now.Sub(e.left.at) < yieldFor*p.link.profile.Period
 }
 
 // planCopies plans one copy of words and news that have left for the first time, and two of urgent ones.

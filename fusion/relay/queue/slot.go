@@ -33,6 +33,7 @@ type Waiting struct {
 	Tickets []Ticket // several if a broadcast can serve them
 	Lane    fusion.Precedence
 	Words   bool      // somebody waits for it: it isn't a count or a state
+	Leads   bool      // as in op.Claim
 	Since   time.Time // when it was queued first
 	Tries   int       // how often it has left, not counting copies
 	IsCopy  bool
@@ -78,7 +79,7 @@ func (m *Machine) waitingOf(x inLine) Waiting {
 	w := Waiting{Lane: x.lane, Words: e.rank.class <= op.Words, Since: e.offeredAt, Tries: e.tries, IsCopy: true,
 		Known: op.Known{Sender: true, Group: true, Subject: true}, Readers: new(tree.Set)}
 	if e.claim != nil {
-		if *w.Readers = e.claim.Readers; e.claim.Public {
+		if *w.Readers, w.Leads = e.claim.Readers, e.claim.Leads; e.claim.Public {
 			w.Readers = nil
 		}
 	}

@@ -51,6 +51,34 @@ func TestASlotOffersAnOpOnceForAllItsSitesAndItsCopyForThoseThatLackIt(t *testin
 	}
 }
 
+func TestTheRepetitionOfABroadcastYieldsToNewWordsForAWhile(t *testing.T) {
+	m, links, now := commandCard(4, 1)
+	for range 2 { // the broadcast and its copy
+		m.Handle(now, PacketSent{Link: 1, Left: m.Slot(links).Letters[0].Tickets})
+	}
+	m.Handle(now.Add(time.Second), Offer{Letter{Key: opKey(0, 1), Op: fusion.ID{2}, Precedence: fusion.Routine, Size: 120}})
+	for _, c := range []struct {
+		after time.Duration
+		first uint64
+	}{{5 * time.Minute, 2}, {11 * time.Minute, 1}} {
+		for _, l := range m.links {
+			l.heardAt = now.Add(c.after)
+		}
+		m.Handle(now.Add(c.after), Tick{})
+		if line := m.Slot(links).Letters; len(line) != 2 || line[0].Tickets[0].Key.Seq != c.first {
+			t.Errorf("after %v: %+v", c.after, line)
+		}
+	}
+}
+
+func TestANewBroadcastPassesTheCopyOfAnEarlierOne(t *testing.T) {
+	m, links, now := commandCard(4, 2)
+	m.Handle(now, PacketSent{Link: 1, Left: m.Slot(links).Letters[0].Tickets})
+	if line := m.Slot(links).Letters; len(line) != 2 || line[0].IsCopy || !line[1].IsCopy {
+		t.Errorf("%+v", line)
+	}
+}
+
 func TestTheWaitFarDownALongLineGrowsWithThePlace(t *testing.T) {
 	m, _, _ := commandCard(3, 2000)
 	near, _ := m.ThinWay(opKey(0, 99))

@@ -11,7 +11,7 @@ import (
 const (
 	minRecord = 8 // octets; with less room a packet is full
 	maxMisses = 4 // letters that don't fit, before the rest of the line is left for later packets
-	// An order and its words share a signature even if that takes one more piece, up to so many.
+	// Letters of one rank, such as an order and its words, share a signature even if that takes one more piece, up to so many.
 	maxSharedPieces = 3
 )
 
@@ -45,7 +45,7 @@ func (s *Stream) fill(now time.Time, slot queue.Slot) *Outgoing {
 			}
 		}
 	}
-	if len(slot.Letters) == 0 || slot.Letters[0].Lane > fusion.Flash {
+	if len(slot.Letters) == 0 || slot.Letters[0].Lane > fusion.Immediate {
 		addAcks(func(a queue.WaitingAck) bool { return len(f.units) == 0 && !now.Before(a.Overdue) })
 	}
 	addLetters(true)
@@ -75,7 +75,7 @@ func (f *filling) add(w queue.Waiting, behind []queue.Waiting) {
 	for _, u := range f.unitsFor(w) {
 		switch {
 		case !f.mayCarry(u) || f.misses >= maxMisses:
-		case f.put(u) || (len(f.units) == 0 && f.putFirstPiece(u, w.Lane, behind)):
+		case f.put(u) || (len(f.units) == 0 && f.putFirstPiece(u, w, behind)):
 			f.level = min(f.level, w.Lane)
 		default:
 			f.misses++
@@ -139,7 +139,7 @@ func (f *filling) put(u *unit) bool {
 }
 
 // putFirstPiece begins a unit that is too long for a packet. Letters behind it join it if they cost no further piece.
-func (f *filling) putFirstPiece(u *unit, lane fusion.Precedence, behind []queue.Waiting) bool {
+func (f *filling) putFirstPiece(u *unit, first queue.Waiting, behind []queue.Waiting) bool {
 	if u.data == nil { // it couldn't be coded
 		f.refuse(u.tickets...)
 		return false
@@ -150,7 +150,7 @@ func (f *filling) putFirstPiece(u *unit, lane fusion.Precedence, behind []queue.
 				continue
 			}
 			k, j := piecesFor(u.data, f.size), u.joined(x)
-			if u.signed && w.Lane == lane && k < maxSharedPieces {
+			if u.signed && w.Lane == first.Lane && w.Leads == first.Leads && k < maxSharedPieces {
 				k++
 			}
 			if f.seal(j) == nil && piecesFor(j.data, f.size) <= k {

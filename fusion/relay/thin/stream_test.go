@@ -188,6 +188,17 @@ func TestADispatchersWarningTakesTwoOlderShortMessagesAndPassesTexts(t *testing.
 	}
 }
 
+func TestAWarningPassesATextForAllThatAsksAboutMissingPeople(t *testing.T) {
+	c := newCounty(t, func(_ fusion.Site, card *virtual.Card) { card.Octets = virtual.OlderCardOctets })
+	c.write(hub, everybody, fusion.Flash, "各乡镇20分钟内报一次转移人数和失联情况")
+	notice, id := c.warning()
+	c.Sites[hub].DoAs(id, command.NoticeAdd, notice)
+	c.run(70 * time.Second)
+	if _, err := c.Sites[2].State().Notice(id); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestALostPacketCostsOnePeriod(t *testing.T) {
 	c := newCounty(t, nil)
 	for _, from := range []fusion.Site{hub, 2} {
@@ -290,7 +301,7 @@ func TestNewsOfAnAlertLeavesItsWordsOutUnlessTheReceiverLacksThem(t *testing.T) 
 		c.Sites[hub].Do(command.AlertAck, state.AlertChange{ID: id})
 		c.run(time.Hour)
 		a, err := c.Sites[2].State().Alert(id)
-		if err != nil || a.AckedAt == 0 || a.Text != words || a.Lat == nil || (!restored && octets > virtual.OlderCardOctets) {
+		if err != nil || a.AckedAt == 0 || a.Text != words || a.Lat == nil || (!restored && octets > 45) {
 			t.Errorf("restored: %v; after %d octets: %+v, %v", restored, octets, a, err)
 		}
 	}

@@ -31,6 +31,7 @@ func (m *Machine) Claim(r kv.Source, o *op.Op, to fusion.Site) op.Claim {
 	}
 	claim := rule.claim(Crossing{r, inner, to, isCircular})
 	claim.For, claim.Routed = sitesServed(o, to), isCircular
+	claim.Chat = claim.Chat || (inner.Type == op.MessageSent && goesDownToMany(r, o, to))
 	for _, x := range o.Audience {
 		claim.Readers.Add(x.Site)
 	}
@@ -68,6 +69,13 @@ type Crossing struct {
 	*op.Op
 	to       fusion.Site
 	circular bool
+}
+
+// goesDownToMany reports whether an op is on its way from this site to three or more, of which "to" lies below. Help is
+// asked from above, and a text such as "report your missing people" would hold up an order for minutes.
+func goesDownToMany(r kv.Source, o *op.Op, to fusion.Site) bool {
+	self, _ := kv.Get[state.Site](r, table.Site.Key())
+	return len(o.Audience) >= 3 && state.TreeOf(r).Within(to, self.Number)
 }
 
 // isNeededAlready reports whether a definition that we pass on has come by a thin link, or on a detour: through us,
@@ -130,7 +138,8 @@ func sharersOf(r kv.Source, groups ...fusion.Number) (sites tree.Set) {
 
 // messageOpClaim puts a message in the class Words or Help, and may set these flags:
 //   - Vital: it is from or for somebody with an open alert. It counts as flash, and may take any bearer.
-//   - Chat: it is Help only because it is for the duty room. A flood of such messages doesn't count as flash.
+//   - Chat: it is Help only because it is for the duty room, or it goes down to many. Orders and warnings pass it, and a
+//     flood of such messages doesn't count as flash.
 //   - Leads: it is a real order or its call-off, and goes first within its precedence.
 func messageOpClaim(x state.MessageOp, o Crossing) op.Claim {
 	c := op.Claim{Class: op.Words, Sender: x.From, Needs: DefinitionsOf(x.From, x.To...), Readers: sharersOf(o, x.To...)}
