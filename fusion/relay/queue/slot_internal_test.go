@@ -52,21 +52,22 @@ func TestASlotOffersAnOpOnceForAllItsSitesAndItsCopyForThoseThatLackIt(t *testin
 }
 
 func TestTheRepetitionOfABroadcastYieldsToNewWordsForAWhile(t *testing.T) {
-	m, links, now := commandCard(4, 1)
-	for range 2 { // the broadcast and its copy
-		m.Handle(now, PacketSent{Link: 1, Left: m.Slot(links).Letters[0].Tickets})
-	}
-	m.Handle(now.Add(time.Second), Offer{Letter{Key: opKey(0, 1), Op: fusion.ID{2}, Precedence: fusion.Routine, Size: 120}})
-	for _, c := range []struct {
-		after time.Duration
-		first uint64
-	}{{5 * time.Minute, 2}, {11 * time.Minute, 1}} {
-		for _, l := range m.links {
-			l.heardAt = now.Add(c.after)
+	for after, first := range map[time.Duration]uint64{5 * time.Minute: 2, 11 * time.Minute: 1} {
+		m, links, now := commandCard(4, 0)
+		for i := range links {
+			m.Handle(now, Offer{Letter{Key: opKey(i, 0), Op: fusion.ID{1}, Precedence: fusion.Immediate, Size: 120}})
 		}
-		m.Handle(now.Add(c.after), Tick{})
-		if line := m.Slot(links).Letters; len(line) != 2 || line[0].Tickets[0].Key.Seq != c.first {
-			t.Errorf("after %v: %+v", c.after, line)
+		for range 2 { // the broadcast and its copy
+			m.Handle(now, PacketSent{Link: 1, Left: m.Slot(links).Letters[0].Tickets})
+		}
+		now = now.Add(after)
+		for _, l := range m.links {
+			l.heardAt = now
+		}
+		m.Handle(now, Tick{})
+		m.Handle(now, Offer{Letter{Key: opKey(0, 1), Op: fusion.ID{2}, Precedence: fusion.Routine, Size: 120}})
+		if line := m.Slot(links).Letters; len(line) != 2 || line[0].Tickets[0].Key.Seq != first {
+			t.Errorf("after %v: %+v", after, line)
 		}
 	}
 }
