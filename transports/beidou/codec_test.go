@@ -104,6 +104,8 @@ func TestRawTextWithAHalfCharacter(t *testing.T) {
 func TestSplitterFindsCompleteSentences(t *testing.T) {
 	const card, query = "$BDICI,0242286,00242286,0000011,6,60,3,N,0*38", "$CCICR,0,00*68"
 	withLineFeed := string(Sentence{"BDTXR", [][]byte{[]byte("1"), []byte("7"), []byte("0"), nil, []byte("a\nb$c")}}.Append(nil))
+	short := strings.TrimRight(string(NewSentence("BDTXR", "1", "7", "0", "", "5").Append(nil)), "\r\n")
+	withChecksum := string(NewSentence("BDTXR", "1", "7", "0", "", short[len(short)-len("5*hh"):]+"箱").Append(nil))
 	for name, c := range map[string]struct {
 		in   string
 		want []string
@@ -116,7 +118,10 @@ func TestSplitterFindsCompleteSentences(t *testing.T) {
 		"noise":                {"\x00\xff\xfe*\r\n" + card + "\r\n", []string{card}, 1},
 		"a line feed in words": {withLineFeed, []string{strings.TrimRight(withLineFeed, "\r\n")}, 0},
 		"a flood":              {strings.Repeat("$BDTXR,", 3000) + "\r\n" + card + "\r\n", []string{card}, 1},
-		"no end":               {card, nil, 0},
+		"no line ends":         {card + query + card, []string{card, query, card}, 0},
+		"only CR":              {card + "\r" + query + "\r", []string{card, query}, 0},
+		"noise, no line ends":  {strings.Repeat("\xff", 3*maxSentence) + card + query, []string{card, query}, 1},
+		"a checksum in words":  {card + "\r\n" + withChecksum, []string{card, strings.TrimRight(withChecksum, "\r\n")}, 0},
 	} {
 		for _, size := range []int{1, 7, 1 << 20} {
 			if got, bad := feed([]byte(c.in), size); !reflect.DeepEqual(got, c.want) || bad != c.bad {

@@ -83,57 +83,61 @@ func hexDigit(c byte) int {
 
 // Splitter finds the sentences in the data of a serial port. The data may come in any pieces, and contain
 // fragments, noise and an echo.
+//
+// A sentence ends at its checksum. But a message's text may look like one, so once a terminal has shown that it sends
+// line ends, its sentences wait for theirs.
 type Splitter struct {
-	line       []byte
-	overflowed bool // the line was too long, so the rest of it is ignored
-	Bad        int  // lines without a sentence, or with something before it
+	line      []byte
+	cut       bool // the line was too long, and has lost its beginning
+	justTaken bool // nothing has come since a sentence's checksum
+	endsLines bool
+	Bad       int // lines without a sentence, or with something before it
 }
 
 // Feed adds data and calls handle with each complete sentence. The sentence is valid only during the call.
 func (s *Splitter) Feed(b []byte, handle func(Sentence)) {
-	for len(b) > 0 {
-		end := bytes.IndexByte(b, '\n')
-		piece := b
-		if end >= 0 {
-			piece = b[:end]
+	for _, c := range b {
+		isLineEnd := c == '\r' || c == '\n'
+		if isLineEnd || (c == '$' && !s.endsLines) {
+			s.take(handle)
 		}
-		b = b[len(piece):]
-		s.overflowed = s.overflowed || len(s.line)+len(piece) > maxSentence
-		if !s.overflowed {
-			s.line = append(s.line, piece...)
+		s.endsLines, s.justTaken = s.endsLines || (isLineEnd && s.justTaken), false
+		if isLineEnd && (endsWithChecksum(s.line) || bytes.IndexByte(s.line, '$') < 0) {
+			s.drop(len(s.line) > 0)
+		} else { // a message may contain line ends
+			s.add(c)
 		}
-		if end < 0 {
-			return
-		}
-		b = b[1:]
-		s.endLine(handle)
+	}
+	if !s.endsLines {
+		s.take(handle)
 	}
 }
 
-// endLine handles the end of a line. A line that starts a sentence but doesn't complete it is kept, because a
-// message may contain line feeds.
-func (s *Splitter) endLine(handle func(Sentence)) {
-	line := bytes.TrimRight(s.line, "\r")
-	dollar := bytes.IndexByte(line, '$')
-	if !s.overflowed && dollar >= 0 && !endsWithChecksum(line) {
-		s.line = append(s.line, '\n')
+func (s *Splitter) add(c byte) {
+	if len(s.line) == 2*maxSentence {
+		s.line, s.cut = append(s.line[:0], s.line[maxSentence:]...), true
+	}
+	s.line = append(s.line, c)
+}
+
+// take handles the sentence with which the line ends, if there is one.
+func (s *Splitter) take(handle func(Sentence)) {
+	from := sentenceStart(s.line)
+	if from < 0 {
 		return
 	}
-	from := -1 // where a valid sentence starts in line; -1: there is none
-	if !s.overflowed {
-		from = sentenceStart(line)
-	}
-	if found, err := ParseSentence(line[max(from, 0):]); from >= 0 && err == nil {
+	if found, err := ParseSentence(s.line[from:]); err == nil {
 		handle(found)
-	} else {
-		from = -1
+		s.drop(from > 0)
+		s.justTaken = true
 	}
-	onlySentence := from == 0
-	empty := !s.overflowed && len(line) == 0
-	if !onlySentence && !empty {
+}
+
+func (s *Splitter) drop(isBad bool) {
+	if isBad || s.cut {
 		s.Bad++
 	}
-	s.line, s.overflowed = s.line[:0], false
+	s.line, s.cut = s.line[:0], false
 }
 
 func endsWithChecksum(line []byte) bool {
