@@ -28,6 +28,7 @@ type operator struct {
 	answer         AnswerSettings
 	callback       CallbackSettings
 	meanings       map[string]string // of the codes that come without words
+	numberLimits   []string          // the codes for a number that has got too many texts
 	send           func(*Gateway, message, stamp) request
 	queues         func(*Gateway) ([]queue, error) // nil: reports and replies can't be pulled
 }

@@ -14,9 +14,9 @@ import (
 func aliyun() operator {
 	return operator{
 		url: "https://dysmsapi.aliyuncs.com", region: "cn-hangzhou", variableLength: 35,
-		send: aliyunSend, queues: aliyunQueues,
+		send: aliyunSend, queues: aliyunQueues, numberLimits: []string{"isv.BUSINESS_LIMIT_CONTROL"},
 		answer: AnswerSettings{Status: "Code", Taken: []string{"OK"}, ID: "BizId", Words: "Message",
-			Later:    []string{"isp.SYSTEM_ERROR", "Throttling", "Throttling.User", "Throttling.Api"},
+			Later:    []string{"isp.SYSTEM_ERROR", "Throttling"},
 			NoCredit: []string{"isv.AMOUNT_NOT_ENOUGH", "isv.OUT_OF_SERVICE"}},
 		callback: CallbackSettings{ID: "biz_id", Status: "success", Delivered: []string{"true"},
 			Words: "err_msg|err_code", From: "phone_number", Text: "content", ReplyID: "sequence_id|send_time",

@@ -54,13 +54,23 @@ func (g *Gateway) checkAnswer(a httpgate.Answer, httpError error, ourID string) 
 	}
 	explanation = g.Client.Quote(explanation, g.secret, g.callbackToken)
 	switch {
-	case slices.Contains(want.Later, status):
+	case isOfFamily(status, g.operator.numberLimits):
+		return "", fusion.E(fusion.BadRequest, numberLimited, "%s answered: %s", g.Name(), explanation)
+	case isOfFamily(status, want.Later):
 		return "", fusion.E(fusion.Busy, "sms_later", "%s answered: %s", g.Name(), explanation)
 	case httpError == nil, status != "" && fusion.FaultOf(httpError) == fusion.BadRequest:
 		return "", fusion.E(fusion.BadRequest, "sms_refused", "%s answered: %s", g.Name(), explanation)
 	}
 	return "", fusion.E(fusion.FaultOf(httpError), fusion.ReasonOf(httpError), "%s answered %d %s: %s",
 		g.Client.Host(), a.Status, http.StatusText(a.Status), explanation)
+}
+
+// numberLimited says that a number has got too many texts lately. Only that number's text must wait.
+const numberLimited = "sms_number_limit"
+
+// isOfFamily reports whether a code is one of some, or begins with one and a dot, as Throttling.User does.
+func isOfFamily(code string, families []string) bool {
+	return slices.ContainsFunc(families, func(f string) bool { return code == f || strings.HasPrefix(code, f+".") })
 }
 
 // parseAnswer reads JSON, XML or plain text into the values that field looks through.

@@ -40,7 +40,11 @@ func TestRefusalsComeInTheOperatorsWords(t *testing.T) {
 		{kindMAS, 200, "peer_web_page", "refused", "web page", outside.LoginPage},
 		{kindAliyun, 200, "sms_refused", "no_credit", "业务停机", `{"Code":"isv.OUT_OF_SERVICE","Message":"业务停机"}`},
 		{kindAliyun, 400, "sms_later", "no_answer", "flow", `{"Code":"Throttling.User","Message":"flow control"}`},
-		{kindAliyun, 200, "sms_refused", "", "流控", `{"Code":"isv.BUSINESS_LIMIT_CONTROL","Message":"触发流控"}`},
+		{kindTencent, 200, "sms_later", "no_answer", "超频",
+			`{"Response":{"Error":{"Code":"RequestLimitExceeded.UinLimitExceeded","Message":"超频"}}}`},
+		{kindTencent, 200, "sms_later", "no_answer", "超时",
+			`{"Response":{"Error":{"Code":"InternalError.SendAndRecvFail","Message":"超时"}}}`},
+		{kindAliyun, 200, "sms_number_limit", "", "流控", `{"Code":"isv.BUSINESS_LIMIT_CONTROL","Message":"触发流控"}`},
 		{kindAliyun, 200, "sms_refused", "refused", "缺少变量",
 			`{"Code":"isv.TEMPLATE_MISSING_PARAMETERS","Message":"模板缺少变量"}`},
 		{kindTencent, 200, "sms_later", "no_answer", "超频",
@@ -57,6 +61,19 @@ func TestRefusalsComeInTheOperatorsWords(t *testing.T) {
 		if err == nil || fusion.ReasonOf(err) != c.reason || !strings.Contains(err.Error(), c.words) ||
 			g.State().Fault != c.fault || g.Answered() {
 			t.Errorf("%s: %v, %+v", c.body, err, g.State())
+		}
+	}
+}
+
+func TestNumbersAtTheirOwnLimitAreNoFaultOfTheGateway(t *testing.T) {
+	for kind, body := range map[string]string{kindAliyun: `{"Code":"isv.BUSINESS_LIMIT_CONTROL"}`,
+		kindTencent: `{"Response":{"SendStatusSet":[{"Code":"LimitExceeded.PhoneNumberThirtySecondLimit"}]}}`} {
+		g := start(t, account(t, kind, serve(t, func(*http.Request) (int, string) { return 200, body })), nil)
+		for i := range 5 {
+			err := g.Send(t.Context(), notify.Text{To: fmt.Sprint("1390000000", i), Text: "撤离"})
+			if fusion.ReasonOf(err) != "sms_number_limit" || !g.State().Up {
+				t.Fatalf("%s, number %d: %v, %+v", kind, i, err, g.State())
+			}
 		}
 	}
 }

@@ -17,9 +17,8 @@ const (
 )
 
 // blamesNumber matches the words with which operators refuse one number: 黑名单 (blacklist), 空号 (unassigned
-// number), 退订 (unsubscribed), and the clouds' codes for a wrong number or one that has got too many texts.
-var blamesNumber = regexp.MustCompile(`(?i)黑名单|空号|退订|black.?list|` +
-	`MOBILE_NUMBER_ILLEGAL|BUSINESS_LIMIT_CONTROL|LimitExceeded\.PhoneNumber|IncorrectPhoneNumber`)
+// number), 退订 (unsubscribed), and the clouds' codes for a wrong number.
+var blamesNumber = regexp.MustCompile(`(?i)黑名单|空号|退订|black.?list|MOBILE_NUMBER_ILLEGAL|IncorrectPhoneNumber`)
 
 // refusals tells a number on the operator's blacklist from a gateway that takes nothing.
 type refusals struct {
@@ -44,7 +43,7 @@ func (r *refusals) concernsOnlyNumber(to string, err error, now time.Time) bool 
 		delete(r.byNumber, to)
 	}
 	if err == nil || fusion.ReasonOf(err) != "sms_refused" {
-		return false
+		return err != nil && fusion.ReasonOf(err) == numberLimited
 	}
 	if r.byNumber == nil || len(r.byNumber) >= maxRemembered {
 		r.byNumber = make(map[string]refusal)

@@ -15,10 +15,12 @@ func tencent() operator {
 		answer: AnswerSettings{
 			Status: "Response.Error.Code|Response.SendStatusSet.0.Code", Taken: []string{"Ok"},
 			Words: "Response.Error.Message|Response.SendStatusSet.0.Message", ID: "Response.SendStatusSet.0.SerialNo",
-			Later: []string{"RequestLimitExceeded", "InternalError", "InternalError.Timeout", "ServiceUnavailable"},
+			Later: []string{"RequestLimitExceeded", "InternalError", "ServiceUnavailable"},
 			NoCredit: []string{"FailedOperation.InsufficientBalanceInSmsPackage",
 				"UnauthorizedOperation.SerivceSuspendDueToArrears"}, // the operator's spelling
 		},
+		numberLimits: []string{"LimitExceeded.PhoneNumberThirtySecondLimit", "LimitExceeded.PhoneNumberOneHourLimit",
+			"LimitExceeded.PhoneNumberDailyLimit", "LimitExceeded.PhoneNumberSameContentDailyLimit"},
 		callback: CallbackSettings{ID: "sid|SerialNo", Status: "report_status|ReportStatus",
 			Delivered: []string{"SUCCESS"}, Words: "description|Description", From: "mobile|SubscriberNumber",
 			Text: "text|ReplyContent", ReplyID: "time|ReplyTime", Response: `{"result":0,"errmsg":"OK"}`},
