@@ -44,9 +44,9 @@ type session struct {
 // read passes the terminal's reports to run.
 func (s *session) read(ctx context.Context) error {
 	var splitter Splitter
-	buf := make([]byte, 1024)
+	port, buf := s.ear.At(s.port), make([]byte, 1024)
 	for {
-		n, err := s.port.Read(buf)
+		n, err := port.Read(buf)
 		splitter.Feed(buf[:n], func(x Sentence) {
 			report, decodeErr := Read(x)
 			if decodeErr != nil {
@@ -58,6 +58,9 @@ func (s *session) read(ctx context.Context) error {
 				} else if decodeErr != nil {
 					return
 				}
+			}
+			if report != nil {
+				s.ear.Understood()
 			}
 			select {
 			case s.reports <- report:

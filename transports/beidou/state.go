@@ -77,6 +77,9 @@ func (t *Terminal) State() transports.GatewayState {
 	case Ready:
 		out.Fault, out.Why = t.faultWhileReady(s)
 	}
+	if s.Condition == Mute {
+		t.ear.Show(&out, "a Beidou terminal's sentence of interface 2.1 or BDS-3")
+	}
 	return out
 }
 

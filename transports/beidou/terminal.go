@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/capture"
 	"github.com/guantong-net/guantong/transports/outbox"
 )
@@ -93,6 +94,7 @@ type Terminal struct {
 	log  *slog.Logger
 	poke chan struct{} // wakes the session when a message is queued
 	tap  capture.Tap
+	ear  transports.Ear
 
 	mu          sync.Mutex
 	status      Status

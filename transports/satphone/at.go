@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/guantong-net/guantong/transports"
 )
 
 const maxLine = 4096 // octets
@@ -39,6 +41,7 @@ func isCardBusy(err error) bool {
 // that arrive in between. Only one goroutine uses it, apart from read.
 type modem struct {
 	port        io.ReadWriteCloser
+	ear         *transports.Ear
 	lines       chan string // "> " is the prompt for a PDU
 	readErr     chan error
 	unsolicited []string // unsolicited lines in order; a +CDS (status report) has its PDU after a line feed
@@ -50,13 +53,16 @@ type modem struct {
 func (m *modem) read(ctx context.Context) {
 	buf, line := make([]byte, 512), []byte(nil)
 	emit := func(text string) {
+		if text == "OK" || strings.Contains(text, "ERROR") {
+			m.ear.Understood()
+		}
 		select {
 		case m.lines <- text:
 		case <-ctx.Done():
 		}
 	}
-	for {
-		n, err := m.port.Read(buf)
+	for port := m.ear.At(m.port); ; {
+		n, err := port.Read(buf)
 		for _, c := range buf[:n] {
 			switch {
 			case c == '\r' || c == '\n':

@@ -93,6 +93,7 @@ type Phone struct {
 	cfg          Config
 	log          *slog.Logger
 	tap          capture.Tap
+	heard        transports.Ear
 	poke         chan struct{}
 	readyChanged chan struct{} // signals that the phone became ready, or stopped being ready
 	encoder      *sms.Encoder  // only for the session's goroutine, like pinPending
@@ -207,7 +208,8 @@ func (p *Phone) finish() {
 // serve runs one session, until the port fails or the modem hangs.
 func (p *Phone) serve(ctx context.Context, port io.ReadWriteCloser) error {
 	ctx, cancel := context.WithCancel(ctx)
-	s := &session{Phone: p, modem: modem{port: port, lines: make(chan string, 64), readErr: make(chan error, 1)}}
+	s := &session{Phone: p,
+		modem: modem{port: port, ear: &p.heard, lines: make(chan string, 64), readErr: make(chan error, 1)}}
 	var closing sync.WaitGroup
 	closing.Go(func() { <-ctx.Done(); _ = port.Close() }) // ends read, and a write that hangs
 	closing.Go(func() { s.read(ctx) })

@@ -46,6 +46,9 @@ func (p *Phone) State() transports.GatewayState {
 			out.Fault, out.Why = transports.FaultNoCard, "the card is busy, so received texts can't be read yet"
 		}
 	}
+	if isFirstTry := s.Condition == Unplugged && s.Fault == ""; isFirstTry || s.Condition == Mute {
+		p.heard.Show(&out, "a modem's answer to AT commands")
+	}
 	s.Missed.Show(&out, time.Now())
 	return out
 }

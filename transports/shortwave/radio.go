@@ -131,6 +131,7 @@ type Radio struct {
 	key      *ptt.Key
 	counters Counters
 	tap      capture.Tap
+	ear      transports.Ear
 	fault    atomic.Pointer[string]  // why the modem doesn't work; empty if it does
 	since    atomic.Int64            // when fault was last set, in Unix ms
 	untuned  atomic.Pointer[string]  // why the radio isn't on its frequency; empty if it is

@@ -24,6 +24,8 @@ func (r *Radio) State() transports.GatewayState {
 	st.Up = st.Why == ""
 	if !st.Up {
 		st.Fault = transports.FaultUnplugged
+	} else {
+		r.ear.Show(&st, "a modem's KISS frame")
 	}
 	if t := r.trouble.Load(); st.Up && t != nil && (t.until.IsZero() || time.Now().Before(t.until)) {
 		st.Fault, st.Why = t.fault, t.why

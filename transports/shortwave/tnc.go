@@ -27,12 +27,14 @@ func (r *Radio) useKISS(ctx context.Context, p serial.Port) error {
 	defer r.air.end()
 	defer all.runs.Wait()
 	defer cancel()
-	in := bufio.NewReader(p)
+	r.ear.Understood() // another device may be plugged in now
+	in := bufio.NewReader(r.ear.At(p))
 	for {
 		f, err := readKISS(in)
 		if err != nil {
 			return fmt.Errorf("read from the modem: %w", err)
 		}
+		r.ear.Understood()
 		if f[0]&kissTypeMask != kissData {
 			r.noteOtherType(f)
 			continue

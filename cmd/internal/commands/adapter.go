@@ -15,7 +15,7 @@ func adapterCommand() cmdline.Command {
 			Name: "test", Words: "PROGRAM [ARGUMENT ...]",
 			Summary: "Hold an adapter to the protocol, and say what is wrong.",
 			Details: "It plays the server, and transmits. Put -- before the program if that has options of its own.",
-			Example: "guantong adapter test -role packets -to 7 -echo -- python3 adapter.py /dev/ttyUSB0",
+			Example: "guantong adapter test -role packets -to 7 -echo -- python3 adapter.py /dev/serial/by-id/usb-lora",
 			Flags: []cmdline.Flag{
 				cmdline.String((*string)(&t.Role), "role ROLE", "packets, handsets or radio"),
 				cmdline.String(&t.To, "to ADDRESS", "the address or the handset to send to"),
