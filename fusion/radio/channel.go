@@ -29,14 +29,14 @@ type Deps struct {
 
 const (
 	joinRetryInterval = 2 * time.Second // how often a missing group is tried again
-	maxQueuedPackets  = 400             // packets from the radio side that may wait for the channel's goroutine
+	maxQueuedPackets  = maxWaiting      // packets from the radio side that may wait for the channel's goroutine
 	maxPendingSpeech  = 3 * time.Second // how much speech is kept while the floor decides
 	maxFreeBuffers    = 64              // free buffers that are kept for reuse
 )
 
 // Channel makes a half-duplex channel of a foreign system a leg of talk groups. Its gateway creates and runs
 // it, reports what it hears, and implements Air. All methods may be called from any goroutine, but Carrier,
-// Speech and Gone must keep the order in which things happened.
+// Speech and Gone must keep the order in which things happened. They may come early or in clumps.
 type Channel struct {
 	cfg  Config
 	deps Deps
@@ -57,6 +57,8 @@ type Channel struct {
 
 	// Only the goroutine of Run uses what follows.
 	machine       *Machine
+	playout       playout
+	endBurst      func()      // see EndQuietBursts
 	seats         []talk.Seat // by route; nil: not joined
 	up            bool
 	eventBatch    []event
@@ -79,7 +81,7 @@ func NewChannel(cfg Config, d Deps, air Air) (*Channel, error) {
 	c := &Channel{
 		cfg: cfg, deps: d, air: air, id: d.NewID(), tracks: make(map[int]*track), wake: make(chan struct{}, 1),
 		machine: NewMachine(cfg, d.NewID), seats: make([]talk.Seat, len(cfg.Routes)),
-		txCommands: make(chan txCommand, 16),
+		txCommands: make(chan txCommand, 16), playout: playout{format: cfg.Format},
 	}
 	c.state = State{Name: cfg.Name, Unit: cfg.Unit, OwnKind: cfg.OwnKind}
 	for _, r := range cfg.Routes {
@@ -87,6 +89,13 @@ func NewChannel(cfg Config, d Deps, air Air) (*Channel, error) {
 	}
 	c.packet.Codec = cfg.Format
 	return c, nil
+}
+
+// EndQuietBursts makes the channel call end when a burst has had nothing to play for the given time, since its end
+// may be lost. A repeated Carrier counts as a sign of life. end runs on the channel's goroutine, must not block, and
+// calls Gone. Call EndQuietBursts before Run.
+func (c *Channel) EndQuietBursts(after time.Duration, end func()) {
+	c.playout.quiet, c.endBurst = after, end
 }
 
 // Up says whether the gateway can carry speech. A new channel can't until Up(true).
@@ -163,11 +172,11 @@ func (c *Channel) Run(ctx context.Context) error {
 		case <-c.wake:
 			c.handleEvents()
 		case <-timer.C:
-			c.act(c.machine.Tick(time.Now()))
+			c.tick()
 		case <-join.C:
 			c.join(ctx)
 		}
-		if at := c.machine.Deadline(); at.IsZero() {
+		if at := soonest(c.machine.Deadline(), c.playout.deadline()); at.IsZero() {
 			timer.Stop()
 		} else {
 			timer.Reset(time.Until(at))

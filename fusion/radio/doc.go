@@ -8,6 +8,7 @@
 // Invariants:
 //
 //   - No first syllable is lost: speech waits for the floor and for the transmitter.
+//   - A radio's speech is heard in order and at its own pace, however it arrives.
 //   - A radio that was refused or revoked isn't heard until it releases the key and presses it again.
 //   - A burst is never sent to the radio net that it came from, whichever gateway heard it (see DESIGN.md).
 //   - Only one of our transmitters sends to a net at a time.

@@ -42,7 +42,7 @@ func (m *Machine) Carrier(now time.Time, c Call) []Action {
 		m.updateCall(c)
 		return m.actions
 	}
-	m.call = c
+	m.updateCall(c)
 	if m.rx == rxIdle {
 		m.route = m.routeOf(c)
 		m.rx, m.refusal = rxMaybeEcho, ""

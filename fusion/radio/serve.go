@@ -15,9 +15,43 @@ func (c *Channel) handleEvents() {
 	c.queuedPackets = 0
 	c.mu.Unlock()
 	for i := range c.eventBatch {
-		c.handle(&c.eventBatch[i])
+		switch e := &c.eventBatch[i]; e.kind {
+		case onCarrier, onRadioSpeech, onCarrierGone:
+			c.hear(e)
+		default:
+			c.handle(e)
+		}
 		c.eventBatch[i] = event{}
 	}
+}
+
+// hear puts an event of the radio side into the playout.
+func (c *Channel) hear(e *event) {
+	c.playout.put(e)
+	if e.call.Emergency && c.cfg.MayEmergency {
+		emergencyPlays := c.machine.call.Emergency
+		if playsNow := c.playout.hurry(emergencyPlays); playsNow && !emergencyPlays {
+			c.handle(e) // the talker has raised an emergency, which doesn't wait for their earlier words
+		}
+	}
+	c.play(e.at)
+}
+
+// play handles the events of the radio side that are due.
+func (c *Channel) play(now time.Time) {
+	for e, ok := c.playout.take(now); ok; e, ok = c.playout.take(now) {
+		c.handle(&e)
+	}
+}
+
+// tick handles the timers that are due.
+func (c *Channel) tick() {
+	c.handleEvents() // first, since a burst with speech among them hasn't run dry
+	now := time.Now()
+	if c.play(now); c.playout.ranDry(now) {
+		c.endBurst()
+	}
+	c.act(c.machine.Tick(now))
 }
 
 func (c *Channel) handle(e *event) {

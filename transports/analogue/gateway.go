@@ -38,6 +38,8 @@ type Gateway struct {
 	meter   meter
 	dropped uint64        // frames that the sound card did not take
 	trial   chan<- sample // receives samples while Test runs; otherwise nil
+
+	squelchOpen bool // the channel has been told of a signal
 }
 
 const (
@@ -80,6 +82,7 @@ func (g *Gateway) Run(ctx context.Context) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer workers.Wait()
 	defer stop()
+	g.channel.EndQuietBursts(g.soundTimeout, g.endSignal) // after a stall nobody else could talk
 	workers.Go(func() { _ = g.channel.Run(ctx) })
 	// A guard process switches the transmitter off if this process dies. Only keying through rigctld needs
 	// one: a serial line drops by itself.

@@ -141,23 +141,17 @@ func (s *devices) nextFrame(ctx context.Context, sound *bufio.Reader, limit time
 	return err
 }
 
-// listen passes the received sound to the channel until the stream ends. If the stream merely stalls, the
-// current signal counts as over, because otherwise nobody else could talk on the channel.
+// listen passes the received sound to the channel until the stream ends.
 func (g *Gateway) listen(ctx context.Context, s *devices) error {
 	sound, missed := bufio.NewReaderSize(s.in, frameOctets), 0
 	var raw [frameOctets]byte
 	var pcm frame
 	before := newPreRoll(s.squelch.preRollFrames(), g.cfg.Level)
 	factor := gain(g.cfg.ReceiveGain)
-	squelchOpen := false
-	const noneLost = 0 // the number of frames missing before the one that is passed on
+	defer g.endSignal()
 	for {
 		err := s.nextFrame(ctx, sound, g.soundTimeout, &pcm)
 		if errors.Is(err, os.ErrDeadlineExceeded) {
-			if squelchOpen {
-				squelchOpen = false
-				g.channel.Gone() // the talker has stopped
-			}
 			missed++
 			// Only a command can hang. A file may be a FIFO without a writer. The error closes all devices,
 			// so it waits until nobody's speech is being transmitted.
@@ -180,19 +174,35 @@ func (g *Gateway) listen(ctx context.Context, s *devices) error {
 		for i, v := range pcm {
 			binary.NativeEndian.PutUint16(raw[2*i:], uint16(v))
 		}
-		switch {
-		case heard && !squelchOpen:
-			g.channel.Carrier(radio.Call{})
-			before.flush(func(raw []byte) { g.channel.Speech(raw, noneLost) })
-		case !heard && squelchOpen:
-			g.channel.Gone()
-		}
-		squelchOpen = heard
-		if squelchOpen {
-			g.channel.Speech(raw[:], noneLost)
+		if heard {
+			g.passSignal(raw[:], before)
 		} else {
+			g.endSignal()
 			before.add(&raw, tone.Level(pcm[:]))
 		}
+	}
+}
+
+// passSignal gives the channel a frame. A new signal begins with its pre-roll.
+func (g *Gateway) passSignal(raw []byte, before *preRoll) {
+	const noneLost = 0
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if !g.squelchOpen {
+		g.squelchOpen = true
+		g.channel.Carrier(radio.Call{})
+		before.flush(func(raw []byte) { g.channel.Speech(raw, noneLost) })
+	}
+	g.channel.Speech(raw, noneLost)
+}
+
+// endSignal ends the received signal, if there is one.
+func (g *Gateway) endSignal() {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.squelchOpen {
+		g.squelchOpen = false
+		g.channel.Gone()
 	}
 }
 

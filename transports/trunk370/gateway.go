@@ -53,6 +53,7 @@ func New(cfg Config, d Deps, connect func(heard func(*dmr.Traffic)) System) (*Ga
 		if slot.channel, err = radio.NewChannel(cfg.channel(s), d.Radio, slot); err != nil {
 			return nil, err
 		}
+		slot.channel.EndQuietBursts(callTimeout, slot.endQuietCall)
 		g.slots[s.Number-1] = slot
 	}
 	g.system = connect(g.heard)
@@ -80,7 +81,7 @@ func (g *Gateway) State() transports.GatewayState {
 	return st
 }
 
-// How often to look for calls without an end, and at the system's state.
+// How often to look at the system's state.
 const pollEvery = 200 * time.Millisecond
 
 // Run implements transports.Gateway.
@@ -104,7 +105,6 @@ func (g *Gateway) Run(ctx context.Context) error {
 		for _, s := range g.slots {
 			if s != nil {
 				s.channel.Up(up)
-				s.expireCall(time.Now())
 			}
 		}
 		select {

@@ -42,8 +42,8 @@ type slot struct {
 	texts, urgentTexts chan queuedPacket
 }
 
-// callTimeout is how long a call without a terminator lasts after its last burst. It is longer than a fade,
-// and longer than a pause of a busy machine.
+// callTimeout is how long a call without a terminator lasts after its last speech was played. It is longer than a
+// fade, and longer than a pause of a busy machine.
 const callTimeout = 900 * time.Millisecond
 
 // encryptedAfter is how many bursts in a row must claim to be encrypted if the header was lost. In a weak
@@ -89,7 +89,9 @@ func (s *slot) handleBurst(t *dmr.Traffic, now time.Time) {
 
 // begin reports a new call to the channel. It does nothing if the call is known.
 func (s *slot) begin(t *dmr.Traffic, now time.Time) {
-	if s.talking && s.stream != t.Stream {
+	// The channel doesn't hear an encrypted call, and so doesn't end it.
+	encryptedIsOver := s.encrypted && now.Sub(s.lastCallBurst) > callTimeout
+	if s.talking && (s.stream != t.Stream || encryptedIsOver) {
 		s.end() // the end of the last call was lost
 	}
 	s.lastCallBurst = now
@@ -170,11 +172,11 @@ func (s *slot) missing(t *dmr.Traffic) int {
 	return int(t.Index+dmr.Superframe-s.index-1) % dmr.Superframe
 }
 
-// expireCall ends a call from which nothing has come for a while.
-func (s *slot) expireCall(now time.Time) {
+// endQuietCall ends a call whose terminator is lost.
+func (s *slot) endQuietCall() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.talking && now.Sub(s.lastCallBurst) > callTimeout {
+	if s.talking {
 		s.gateway.count("without_end")
 		s.end()
 	}

@@ -99,7 +99,7 @@ func (s *slot) awaitRepeater(ctx context.Context, p dmr.Packet) {
 // master or modem doesn't take it.
 func (s *slot) sendDataBurst(out *outStream, b *dmr.Burst) bool {
 	s.mu.Lock()
-	busy := s.talking
+	busy := s.talking && (!s.encrypted || time.Since(s.lastCallBurst) <= callTimeout)
 	s.mu.Unlock()
 	s.air.mu.Lock()
 	defer s.air.mu.Unlock()

@@ -44,6 +44,7 @@ func New(s Settings, d radio.Deps) (g *Gateway, err error) {
 		return nil, err
 	}
 	g.receiver = newReceiver(g.channel)
+	g.channel.EndQuietBursts(burstTimeout, g.endBurst)
 	return g, nil
 }
 
@@ -81,11 +82,14 @@ func (g *Gateway) open(ctx context.Context) bool {
 	return false
 }
 
-// listen reads datagrams. It looks up often enough to end a burst whose packets have stopped.
+// lookUpEvery is how soon listen notices the end of its context, or a rejection that a write has found.
+const lookUpEvery = 125 * time.Millisecond
+
+// listen reads datagrams.
 func (g *Gateway) listen(ctx context.Context) {
 	buf := make([]byte, maxDatagram)
 	for ctx.Err() == nil {
-		b, from := g.port.read(buf, burstTimeout/4)
+		b, from := g.port.read(buf, lookUpEvery)
 		if g.handle(b, from, time.Now()); g.port.rejected.Load() {
 			g.updateHealth(func(h *health) { h.rejected = true })
 		}
@@ -96,7 +100,6 @@ func (g *Gateway) listen(ctx context.Context) {
 func (g *Gateway) handle(b []byte, from netip.Addr, now time.Time) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.receiver.expire(now)
 	switch {
 	case from == g.port.bridge.Addr():
 		g.receiver.take(b, now)
@@ -104,6 +107,12 @@ func (g *Gateway) handle(b []byte, from netip.Addr, now time.Time) {
 		g.receiver.bad[notListed]++
 		g.stranger = from
 	}
+}
+
+func (g *Gateway) endBurst() {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.receiver.end()
 }
 
 // State implements transports.Gateway.

@@ -15,6 +15,9 @@ import (
 // maxDatagram is more than any packet that we understand.
 const maxDatagram = 1500
 
+// readBuffer is room for a clump of speech, in octets. The system may grant less.
+const readBuffer = 2 << 20
+
 // port is our UDP socket. It also sends, since some bridges check where packets come from. It isn't connected,
 // since others send from a second port.
 type port struct {
@@ -27,6 +30,7 @@ type port struct {
 func (p *port) open(ctx context.Context, address string) error {
 	conn, err := (&net.ListenConfig{Control: reportRejections}).ListenPacket(ctx, "udp", address)
 	if err == nil {
+		_ = conn.(*net.UDPConn).SetReadBuffer(readBuffer) // it works with the default size too
 		p.conn.Store(conn.(*net.UDPConn))
 	}
 	return err

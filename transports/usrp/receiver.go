@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	burstTimeout = 500 * time.Millisecond // without speech
+	burstTimeout = 500 * time.Millisecond // with nothing left to play
 	talkerLife   = 2 * time.Second        // in which speech must follow a talker's number
 	maxLate      = 5                      // packets; a longer step back begins a new count
 	maxLost      = 25                     // packets; likewise for a step forward
@@ -43,7 +43,6 @@ type receiver struct {
 	counts   bool // the last packet has raised the sequence number
 	packetAt time.Time
 	talking  bool
-	speechAt time.Time
 	talker   radio.Call
 	namedAt  time.Time
 
@@ -126,7 +125,6 @@ func (r *receiver) speak(body []byte, missing int, now time.Time) {
 		r.up.Reset()
 		r.channel.Carrier(r.talker)
 	}
-	r.speechAt = now
 	for i := range r.narrow {
 		r.narrow[i] = int16(binary.LittleEndian.Uint16(body[2*i:]))
 	}
@@ -140,14 +138,10 @@ func (r *receiver) speak(body []byte, missing int, now time.Time) {
 	}
 }
 
-// expire ends a burst whose packets have stopped.
-func (r *receiver) expire(now time.Time) {
-	if r.talking && now.Sub(r.speechAt) >= burstTimeout {
-		r.end()
-	}
-}
-
+// end ends the burst, if there is one.
 func (r *receiver) end() {
-	r.talking, r.talker = false, radio.Call{}
-	r.channel.Gone()
+	if r.talking {
+		r.talking, r.talker = false, radio.Call{}
+		r.channel.Gone()
+	}
 }

@@ -70,7 +70,7 @@ func TestPacketsBecomeBursts(t *testing.T) {
 		for _, step := range c.steps {
 			if pause, ok := step.(time.Duration); ok {
 				now = now.Add(pause)
-				r.expire(now)
+				r.end() // as the channel does
 			} else {
 				r.take(step.([]byte), now)
 			}
@@ -103,7 +103,7 @@ func FuzzReceiver(f *testing.F) {
 		r, now := newReceiver(&got), time.Unix(1e9, 0)
 		r.take(first, now)
 		r.take(second, now)
-		if r.expire(now.Add(burstTimeout)); got.Len() > 0 && !strings.HasSuffix(got.String(), ">") {
+		if r.end(); got.Len() > 0 && !strings.HasSuffix(got.String(), ">") {
 			t.Errorf("a burst stays open: %q", got.String())
 		}
 	})

@@ -13,6 +13,7 @@ type channel interface {
 	Carrier(radio.Call)
 	Speech(payload []byte, missing int)
 	Gone()
+	EndQuietBursts(after time.Duration, end func())
 }
 
 const (
@@ -93,8 +94,13 @@ func (b *burst) pass(pcm *frame) {
 // name takes the talker's number. If it comes late, only the gateway's state shows it.
 func (b *burst) name(talker uint32) {
 	b.talker, b.talkerAt = talker, time.Now()
+	b.keepAlive()
+}
+
+// keepAlive tells the channel that the burst goes on, and who talks.
+func (b *burst) keepAlive() {
 	if b.announced {
-		b.channel.Carrier(radio.Call{Unit: talker})
+		b.channel.Carrier(radio.Call{Unit: b.talker})
 	}
 }
 

@@ -252,3 +252,15 @@ func TestSettingsThatCannotWorkAreRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestClumpsOfSoundAreOneBurst(t *testing.T) {
+	for _, cfg := range []Config{{}, {PTTID: 4}} {
+		bubble.Test(t, func(t *testing.T) {
+			boxes, recorded := attach(t, cfg)
+			play(boxes[0], "say:6000 pause:1000", 400*time.Millisecond)
+			if len(recorded) != 1 || boxes[0].gateway.carriesSpeech() {
+				t.Errorf("ptt_id %d: %d recordings, and the channel is %+v", cfg.PTTID, len(recorded), boxes[0].gateway.State())
+			}
+		})
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/guantong-net/guantong/fusion/voice/codec"
 	"github.com/guantong-net/guantong/fusion/voice/tone"
 )
 
@@ -16,7 +17,7 @@ type receiver struct {
 
 	mu      sync.Mutex
 	closed  bool
-	pause   *time.Timer // fires when packets stop
+	pause   *time.Timer // fires when packets stop before the channel knows of a burst
 	soundAt time.Time   // when sound last came, or the call began
 	muter   *tone.Muter // finds and removes DTMF tones; nil if keys mean nothing
 	tones   []tone.Event
@@ -25,6 +26,8 @@ type receiver struct {
 	squelch squelch
 	burst   burst
 	survey  *survey // only during a test
+
+	soundEnds time.Time // when the sound that the burst keeps would have been played
 }
 
 func newReceiver(c Config, to channel) *receiver {
@@ -33,8 +36,23 @@ func newReceiver(c Config, to channel) *receiver {
 	if c.Squelch == ByDTMF || c.PTTID > 0 {
 		r.muter = tone.NewMuter()
 	}
-	r.pause = time.AfterFunc(c.Hold, func() { r.do(r.endBurst) })
+	r.pause = time.AfterFunc(c.Hold, func() {
+		r.do(func() {
+			if !r.burst.announced {
+				r.endBurst()
+			}
+		})
+	})
+	to.EndQuietBursts(c.Hold, func() { r.do(r.endBurst) })
 	return r
+}
+
+// awaitPause starts the timer anew. Sound that has come early puts the pause off, as it does in the channel.
+func (r *receiver) awaitPause(sound time.Duration) {
+	kept := time.Duration(len(r.burst.kept)) * frameTime
+	unplayed := min(max(time.Until(r.soundEnds), 0)+sound, kept)
+	r.soundEnds = time.Now().Add(unplayed)
+	r.pause.Reset(r.hold + unplayed)
 }
 
 // do runs f under the lock, unless the call is over.
@@ -56,7 +74,7 @@ func (r *receiver) close() {
 // Sound implements transports.CallListener.
 func (r *receiver) Sound(pcm []int16) {
 	r.do(func() {
-		r.pause.Reset(r.hold)
+		defer r.awaitPause(time.Duration(len(pcm)) * time.Second / codec.PCMRate)
 		r.soundAt = time.Now()
 		r.feed(pcm)
 		for _, e := range r.tones {
@@ -76,7 +94,8 @@ func (r *receiver) withoutSound() (d time.Duration) {
 // Key implements transports.CallListener.
 func (r *receiver) Key(key byte) {
 	r.do(func() {
-		r.pause.Reset(r.hold) // a key takes the place of sound
+		defer r.awaitPause(0)
+		r.burst.keepAlive() // a key takes the place of sound
 		r.readKey(key, false)
 	})
 }

@@ -22,17 +22,30 @@ type bursts struct {
 	open   bool
 	talker uint32
 	sound  time.Duration
+
+	hold  time.Duration
+	quiet *time.Timer
+}
+
+func (b *bursts) EndQuietBursts(after time.Duration, end func()) {
+	b.hold, b.quiet = after, time.AfterFunc(after, end)
+	b.quiet.Stop()
 }
 
 func (b *bursts) Carrier(c radio.Call) {
+	b.quiet.Reset(b.hold)
 	if !b.open { // the floor takes only the first name
 		b.open, b.talker, b.sound = true, c.Unit, 0
 	}
 }
 
-func (b *bursts) Speech(payload []byte, _ int) { b.sound += audible(samples(payload)) }
+func (b *bursts) Speech(payload []byte, _ int) {
+	b.quiet.Reset(b.hold)
+	b.sound += audible(samples(payload))
+}
 
 func (b *bursts) Gone() {
+	b.quiet.Stop()
 	b.open, b.list = false, append(b.list, fmt.Sprintf("%d:%d", b.talker, b.sound.Milliseconds()))
 }
 
