@@ -46,7 +46,7 @@ type farRadio struct {
 
 // radioGateways start each kind of gateway.
 var radioGateways = map[string]func(*testing.T, radio.Deps) farRadio{
-	"usrp": startUSRP, "sip": startSIPRadio, "dmr": startDMR, "analogue": startAnalogue,
+	"usrp": startUSRP, "sip": startSIPRadio, "dmr": startDMR, "analogue": startAnalogue, "adapter": startAdapter,
 }
 
 // wordFrames returns a word as frames of a tone, whose level tells the word's number. Word -1 is silence.

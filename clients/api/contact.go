@@ -35,7 +35,7 @@ func (s *contactRoutes) subject() subject {
 			{pattern: "GET /contacts/{n}/telephones", handler: answer(s.listTelephones),
 				summary: "The outside numbers at which a unit can be called: its mobiles, then its satellite handsets."},
 			{pattern: "PUT /contacts/{n}", handler: withReader(s.putContact), right: identity.AdminObjects,
-				summary: "Replace the telephone numbers and the duty of a unit."},
+				summary: "Replace the telephone numbers and the duty of a unit. A radio is taken from its former owner."},
 		},
 		events: eventRules{
 			"contact": seenIf(seesContact),
@@ -97,7 +97,7 @@ func (s *contactRoutes) putContact(r *http.Request, read bodyReader[state.Contac
 		return state.Contact{}, err
 	}
 	// A client that doesn't know these fields must not erase them.
-	x := state.Contact{Division: old.Division, Deputy: old.Deputy, Superior: old.Superior}
+	x := state.Contact{Division: old.Division, Deputy: old.Deputy, Superior: old.Superior, Radios: old.Radios}
 	if _, err = readNumbered(r, read, &x, func(x *state.Contact) *fusion.Number { return &x.Unit }); err != nil {
 		return state.Contact{}, err
 	}
@@ -105,6 +105,12 @@ func (s *contactRoutes) putContact(r *http.Request, read bodyReader[state.Contac
 		return state.Contact{}, err
 	}
 	if x.Mobiles, err = roster.ReadTelephones(dispatch.Unmasked(x.Mobiles, old.Mobiles)); err != nil {
+		return state.Contact{}, err
+	}
+	if x.Radios, err = roster.ReadRadios(x.Radios, ""); err != nil {
+		return state.Contact{}, err
+	}
+	if err := s.record.View(func(v *state.View) error { return v.CheckRadiosKept(x) }); err != nil {
 		return state.Contact{}, err
 	}
 	x.Duty = input.Visible(x.Duty)
@@ -133,8 +139,10 @@ func (s *contactRoutes) exportContacts(w http.ResponseWriter, r *http.Request) e
 			if u.Number.InBook() { // a person who is only in the address book has just a placeholder number
 				number = ""
 			}
+			radios, cards := roster.SplitRadios(x.Radios)
 			rows = append(rows, []string{number, u.Name, kindName(u.Kind), u.Org, x.Duty, strings.Join(x.Mobiles, "、"),
-				string(x.Division), mentionOf(v, x.Deputy), mentionOf(v, x.Superior)})
+				string(x.Division), mentionOf(v, x.Deputy), mentionOf(v, x.Superior), cellOf(radios, ""),
+				cellOf(cards, state.BeidouSystem+":")})
 		}
 		return err
 	})
@@ -148,8 +156,8 @@ func (s *contactRoutes) exportContacts(w http.ResponseWriter, r *http.Request) e
 		return nil // the client has gone
 	}
 	out := csv.NewWriter(w)
-	// Number, name, kind, organisation, duty, mobiles, division code, deputy, superior.
-	header := []string{"号码", "姓名", "类型", "单位", "职务", "手机", "区划代码", "替补", "上级"}
+	// Number, name, kind, organisation, duty, mobiles, division code, deputy, superior, radios, Beidou cards.
+	header := []string{"号码", "姓名", "类型", "单位", "职务", "手机", "区划代码", "替补", "上级", "电台号", "北斗卡号"}
 	const always = 6 // the later columns are omitted if they are empty
 	fillsLast := func(row []string) bool { return row[len(header)-1] != "" }
 	for len(header) > always && !slices.ContainsFunc(rows, fillsLast) {
@@ -165,6 +173,15 @@ func (s *contactRoutes) exportContacts(w http.ResponseWriter, r *http.Request) e
 	}
 	out.Flush()
 	return nil
+}
+
+// cellOf lists radios, without the prefix that their column stands for.
+func cellOf(radios []state.Radio, prefix string) string {
+	var list []string
+	for _, r := range radios {
+		list = append(list, strings.TrimPrefix(string(r), prefix))
+	}
+	return strings.Join(list, "、")
 }
 
 // kindName gives the Chinese word for a person, a telephone or a terminal.

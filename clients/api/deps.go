@@ -32,6 +32,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/people/presence"
 	"github.com/guantong-net/guantong/fusion/plan"
+	"github.com/guantong-net/guantong/fusion/radio/fleet"
 	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/storage/files"
@@ -176,6 +177,7 @@ type Deps struct {
 	Player        Player
 	Checkup       PrepareCheckup
 	Gateways      func() []wire.GatewayState // at all nodes
+	Fleet         *fleet.Fleet               // nil: there are no radios
 	Registrations func() []wire.Registration // where telephones are registered, and why others failed
 	Ready         func() error               // gives nil when the node can serve
 	Reloader      Reloader                   // nil: the configuration can't be reloaded

@@ -68,7 +68,7 @@ func (s *Server) newImports() *imports.Service {
 	server := func() roster.Server {
 		return roster.Server{Record: s.record, Machine: rulebook.Current, Emergency: s.lines().Emergency,
 			Classes: s.lines().Classes, Password: rules.Password, Hash: s.deps.Hasher.HashMade, Fault: wireFault,
-			Mask: s.rules.masks.ShownNumber}
+			Mask: s.rules.masks.ShownNumber, RadioSystems: s.deps.Fleet.Systems()}
 	}
 	return imports.New(imports.Deps{Record: s.record, Commit: s.commit, Audit: s.audit, Rules: rules, Server: server,
 		Go: s.tasks.Go, NewID: s.newID, Now: s.now, Log: s.log})
@@ -89,6 +89,7 @@ func (s *Server) talkSubjects() []declarer {
 		&queueRoutes{base: b, sites: rules.sites, reach: rules.reach, alerts: s.dispatch.Alerts},
 		&matterRoutes{base: b, matters: &dutyroom.Matters{Commit: b.commit, Viewer: b.viewer, Alerts: s.dispatch.Alerts,
 			Receipts: s.dispatch.Receipts, Now: b.now}},
+		&radioRoutes{base: b, fleet: d.Fleet, forwarder: s.forwarder},
 		&callRoutes{base: b, desk: d.Desk, dialling: rules.dialling, masks: rules.masks, alerts: s.dispatch.Alerts},
 		&rollCallRoutes{base: b, orders: s.dispatch.Orders, backlog: d.Backlog, notices: rules.notices,
 			inboxes: s.inboxes, rollCalls: d.RollCalls},

@@ -27,10 +27,20 @@ func (ds *Devices) Of(v *state.View, u state.Unit) ([]wire.Device, error) {
 	pages, err1 := ds.pagesOf(v, u.Number)
 	equipment, err2 := equipmentOf(v, u)
 	seen, err3 := v.SeenOf(u.Number)
-	if err := cmp.Or(err1, err2, err3); err != nil {
+	contact, err4 := v.Contact(u.Number)
+	if err := cmp.Or(err1, err2, err3, err4); err != nil {
 		return nil, err
 	}
 	list := slices.Concat(pages, equipment, ds.Handsets()[u.Number])
+	for _, r := range contact.Radios {
+		d := wire.Device{Kind: "radio", Label: string(r)}
+		if system, number := r.Parts(); system == state.BeidouSystem {
+			d = wire.Device{Kind: "beidou", Label: number}
+		}
+		if !slices.Contains(list, d) {
+			list = append(list, d)
+		}
+	}
 	now := ds.Presence.Of(u.Number)
 	// A radio, or a handset in another node's configuration, is known only by having been heard.
 	for _, kind := range slices.Concat(now.Ways, []string{now.Via, seen.Via}) {

@@ -35,6 +35,8 @@ const (
 	Division
 	Deputy
 	Superior
+	Radio
+	Beidou
 	numColumns
 )
 
@@ -62,6 +64,8 @@ func newHeadings() headings {
 		Division:   "division 区划代码 行政区划代码 行政区划码 区划码 行政区划编码 区划编码",
 		Deputy:     "deputy 替补 替补人 替补人员 代理人 代班人",
 		Superior:   "superior 上级 直接上级 直属上级",
+		Radio:      "radio radios 电台 电台号 电台号码 电台id 对讲机 对讲机号 对讲机号码 对讲机id 手台号 手台号码 集群号码 个呼号 个呼号码",
+		Beidou:     "beidou 北斗 北斗号 北斗号码 北斗卡号 北斗终端号 北斗id",
 	} {
 		for word := range strings.FieldsSeq(words) {
 			h[word] = column(c)

@@ -31,10 +31,11 @@ type Import struct {
 
 // Server is what an import needs of the server.
 type Server struct {
-	Record    Record
-	Machine   *apply.Machine // tries commands without committing them
-	Emergency emergency.Plan
-	Classes   []string // classes of service for telephones
+	Record       Record
+	Machine      *apply.Machine // tries commands without committing them
+	Emergency    emergency.Plan
+	Classes      []string // classes of service for telephones
+	RadioSystems []string // the gateways that have radios
 
 	Password func(request fusion.ID, what string) (string, error) // gives the same one each time
 	Hash     func(password string) (string, error)
@@ -131,10 +132,10 @@ func (im Import) commit(ctx context.Context, plans []*rowPlan, note NoteFunc) {
 	}
 }
 
-// renumber plans those people again whose free numbers were taken by others at the same moment.
+// renumber plans those people again whose free numbers or radios were taken by others at the same moment.
 func (im Import) renumber(plans []*rowPlan) (replanned []*rowPlan, err error) {
 	for _, p := range plans {
-		if !p.lostNumberRace() {
+		if !p.lostNumberRace() && !p.lostRadio() {
 			continue
 		}
 		// Release the person's old entry in the address book, so that the new plan can match it again.
@@ -142,6 +143,7 @@ func (im Import) renumber(plans []*rowPlan) (replanned []*rowPlan, err error) {
 		err := im.Record.View(func(v *state.View) error {
 			fresh, err := p.plan(v, p.person)
 			if err == nil {
+				fresh.replanned = p.replanned + 1
 				*p = *fresh
 			}
 			return err

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
+	"strings"
 
 	"golang.org/x/sync/errgroup"
 
@@ -22,12 +23,18 @@ const batchSize = 50
 // rowID gives the request ID of a row, from which its passwords are made.
 func (p *rowPlan) rowID() fusion.ID { return p.ID.Derive(p.reply.Number.String()) }
 
+// requestID gives the ID of one of a row's commands. A row that was planned again needs new ones, since the record
+// remembers a refusal.
+func (p *rowPlan) requestID(what string) fusion.ID {
+	return p.rowID().Derive(what + strings.Repeat(" again", p.replanned))
+}
+
 // commands gives the commands for a row.
 func (p *rowPlan) commands() ([]command.Command, error) {
 	var list []command.Command
 	var firstErr error
 	add := func(what string, t command.Type, payload any) {
-		cmd, err := p.admin.Command(p.rowID().Derive(what), t, payload)
+		cmd, err := p.admin.Command(p.requestID(what), t, payload)
 		list, firstErr = append(list, cmd), cmp.Or(firstErr, err)
 	}
 	if p.unit != nil {
@@ -134,7 +141,7 @@ func (im Import) propose(ctx context.Context, plans []*rowPlan, note NoteFunc) e
 	if err != nil || len(batch.Commands) == 0 {
 		return err
 	}
-	id := plans[0].rowID().Derive(fmt.Sprint("batch", len(plans)))
+	id := plans[0].requestID(fmt.Sprint("batch", len(plans)))
 	cmd, err := plans[0].admin.Command(id, command.Batch, batch)
 	if err != nil {
 		return err

@@ -12,7 +12,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// readContact reads telephone numbers, the duty and the division.
+// readContact reads telephone numbers, radios, the duty and the division.
 func (p *rowPlan) readContact(v *state.View, n fusion.Number, person *Person) error {
 	// bookNumber is the old number of a person who was only in the address book and now gets n; otherwise 0.
 	renumbered := p.bookNumber != 0
@@ -35,6 +35,9 @@ func (p *rowPlan) readContact(v *state.View, n fusion.Number, person *Person) er
 		matchedByName := person.Cells[Number] == ""
 		p.checkMobiles(old.Mobiles, updated.Mobiles, matchedByName)
 	}
+	if updated.Radios, err = p.readRadios(v, old, person); err != nil {
+		return err
+	}
 	updated.Duty = p.readDuty(old.Duty, person)
 	if cell := person.Cells[Division]; cell != "" {
 		if updated.Division, err = ReadDivision(cell); err != nil {
@@ -45,7 +48,7 @@ func (p *rowPlan) readContact(v *state.View, n fusion.Number, person *Person) er
 		}
 	}
 	unchanged := updated.Duty == old.Duty && updated.Division == old.Division &&
-		slices.Equal(updated.Mobiles, old.Mobiles)
+		slices.Equal(updated.Mobiles, old.Mobiles) && slices.Equal(updated.Radios, old.Radios)
 	if (unchanged && !renumbered) || updated.Empty() {
 		return nil
 	}

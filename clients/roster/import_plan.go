@@ -40,6 +40,8 @@ type rowPlan struct {
 	passwordHash string        // of the user
 
 	formerName    string // of a unit that the row renames
+	oldRadios     []state.Radio
+	replanned     int
 	missingGroups []string
 	setsOthers    bool // the row changes the deputy or the superior
 }
@@ -150,6 +152,17 @@ func (p *rowPlan) lostNumberRace() bool {
 	isNew := p.unit != nil && p.unit.Revision == 0
 	chosen := isNew && p.person.Cells[Number] == ""
 	return chosen && (p.reply.Error == "already_exists" || p.reply.Error == "number_taken")
+}
+
+// lostRadio reports whether an earlier row has taken one of the person's radios since the plan, as in a swap.
+func (p *rowPlan) lostRadio() bool {
+	if p.reply.Error != "revision_conflict" && p.reply.Error != "gone" {
+		return false
+	}
+	return slices.ContainsFunc(p.oldRadios, func(r state.Radio) bool {
+		serial, listed := p.accountOwners[radioClaim(r)]
+		return listed && int(serial) != p.person.Serial
+	})
 }
 
 // claim notes the row's person as the owner of a key. It fails if an earlier person of the list owns it.

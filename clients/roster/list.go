@@ -52,6 +52,8 @@ func (l *List) add(x *Person) (added bool) {
 		first.addDuties(x)
 		first.add(Deputy, x.Cells[Deputy])
 		first.add(Superior, x.Cells[Superior])
+		first.add(Radio, x.Cells[Radio])
+		first.add(Beidou, x.Cells[Beidou])
 		l.size -= len(l.rows[i].text)
 		l.rows[i].text = first.packed()
 		l.size += len(l.rows[i].text)

@@ -43,7 +43,7 @@ const (
 func (x *Person) add(c column, cell string) bool {
 	old := x.Cells[c]
 	isSecondValue := cell != "" && old != "" && cell != old
-	if c.isTelephone() && isSecondValue && len(old) < maxAverageRowSize {
+	if (c.isTelephone() || c == Radio || c == Beidou) && isSecondValue && len(old) < maxAverageRowSize {
 		x.Cells[c] = old + ";" + cell
 		return true
 	}
@@ -148,8 +148,8 @@ func (x *Person) split() []*Person {
 	}
 	numbers, _ := input.Telephones(telephones)
 	telephonesFit := len(numbers) == len(names) || (sure && telephones == "")
-	// Several people can't share a number, a log-in or an extension.
-	hasPersonalCell := x.Cells[Number] != "" || x.Cells[User] != "" || x.Cells[Extension] != ""
+	// Several people can't share a number, a log-in, an extension or a radio.
+	hasPersonalCell := x.Cells[Number] != "" || x.Cells[User] != "" || x.Cells[Extension] != "" || x.hasRadio()
 	if !telephonesFit || hasPersonalCell {
 		x.Naming = UnclearNames
 		return []*Person{x}

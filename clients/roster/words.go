@@ -71,11 +71,13 @@ func (x *Person) SectionOrg() string {
 // Name gives the name without what people put around it.
 func (x *Person) Name() string { return input.Name(x.Cells[Name]) }
 
-// Reached reports whether a person needs a number that can be called: for a log-in, a telephone, a group, or
-// as a terminal.
+// Reached reports whether a person needs a number that can be called: for a log-in, a telephone, a group, a radio,
+// or as a terminal.
 func (x *Person) Reached() bool {
-	return x.Cells[User]+x.Cells[Extension]+x.Cells[Groups] != "" || x.UnitKind() != state.PersonUnit
+	return x.Cells[User]+x.Cells[Extension]+x.Cells[Groups] != "" || x.hasRadio() || x.UnitKind() != state.PersonUnit
 }
+
+func (x *Person) hasRadio() bool { return x.Cells[Radio]+x.Cells[Beidou] != "" }
 
 // Named gives the filled cells by the API's names of their columns, and the duty that a heading names.
 func (x *Person) Named() map[string]string {
@@ -83,7 +85,7 @@ func (x *Person) Named() map[string]string {
 	for c, name := range [numColumns]string{Number: "number", Name: "name", Kind: "kind", Org: "org",
 		Department: "department", Duty: "duty",
 		Mobile: "mobile", User: "user", Roles: "roles", Extension: "extension", Class: "class", Groups: "groups",
-		Division: "division", Deputy: "deputy", Superior: "superior"} {
+		Division: "division", Deputy: "deputy", Superior: "superior", Radio: "radio", Beidou: "beidou"} {
 		if name != "" && x.Cells[c] != "" {
 			out[name] = x.Cells[c]
 		}

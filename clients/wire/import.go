@@ -40,7 +40,8 @@ type ImportRow struct {
 	Warning string        `json:"warning,omitempty"` // the first of Warnings, whose detail is in Detail
 	// Warnings are emergency_number (the number's short form is an emergency number), other_site,
 	// class_unknown, zero_lost, telephone_renamed, names_split, names_unclear, namesake, merged,
-	// mobile_odd, mobile_replaced, name_only, duty_replaced, duties_cut, division_replaced and replaces.
+	// mobile_odd, mobile_replaced, name_only, duty_replaced, duties_cut, division_replaced, radio_moved,
+	// radio_system_unknown and replaces.
 	Warnings []ImportWarning `json:"warnings,omitempty"`
 	// Left are the parts that another administrator must import: unit, contact, extension, groups, user.
 	Left     []string `json:"left,omitempty"`

@@ -185,6 +185,10 @@ func (g *Gateways) State(gw transports.Gateway) wire.GatewayState {
 			Heard: state.MillisOf(s.Heard), HeardUs: state.MillisOf(s.HeardUs), Silent: s.Silent, Hears: s.Hears})
 	}
 	for _, c := range st.Channels {
+		if len(c.Missing) > 0 && out.Fault == "" {
+			out.Fault = transports.FaultMisconfigured
+			out.Why = fmt.Sprintf("the channel %s is for the group %s, which this site doesn't have", c.Name, c.Missing[0])
+		}
 		if c.Stuck && st.Up {
 			out.Fault, out.Why = transports.FaultStuck, "a signal has blocked the channel "+c.Name+" for over a minute"
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/notify/handset"
 	"github.com/guantong-net/guantong/fusion/radio"
+	"github.com/guantong-net/guantong/fusion/radio/fleet"
 	"github.com/guantong-net/guantong/fusion/video"
 	"github.com/guantong-net/guantong/fusion/video/sound"
 	"github.com/guantong-net/guantong/transports"
@@ -44,6 +45,7 @@ type equipment struct {
 	spool       *inbox.Spool
 	texted      *handset.Outcomes
 	radioNets   *radio.Nets
+	fleet       *fleet.Fleet
 	trialSwitch *video.Switch // see cameraSpec
 	aacDecoder  *sound.Helper // decodes the AAC of cameras; nil: ffmpeg is not installed
 }
@@ -51,6 +53,8 @@ type equipment struct {
 // openGateways creates the configured gateways and devices.
 func (s *equipment) openGateways(context.Context) error {
 	s.openRadioNets()
+	s.fleet = fleet.New(s.nodes.topics(), func(unit fusion.Number) func() { return s.people.presence.Enter(unit, "radio") },
+		s.log)
 	s.openSpool()
 	s.texted = handset.NewOutcomes(s.nodes.topics(), s.log)
 	list, err := s.warnings.openWarningGateways()

@@ -15,6 +15,7 @@ import (
 	"github.com/guantong-net/guantong/cmd/internal/config"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/input/yamlfile"
+	"github.com/guantong-net/guantong/fusion/radio/fleet"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/testbed/peer"
 	"github.com/guantong-net/guantong/transports/satphone"
@@ -49,7 +50,7 @@ func TestPeopleWithHandsetsWriteAndAreWrittenTo(t *testing.T) {
 
 	r := newRealSite(t)
 	n := r.Prepare("node-1", fmt.Sprintf(`beidou:
-  - {name: bd, port: %s, unit: 10802, handsets: [{number: "0242407", unit: 10801}]}
+  - {name: bd, port: %s, unit: 10802}
 satphones:
   - {name: sat, port: %s, unit: 10802, handsets: [{number: "17401234567", unit: 10801}]}
 `, terminal, modem))
@@ -58,6 +59,14 @@ satphones:
 	if err != nil {
 		t.Fatal(err)
 	}
+	// The Beidou card stands in the address book, and the telephone in the configuration.
+	contact := state.Contact{Unit: 10801, Radios: []state.Radio{"北斗:242407"}}
+	r.Until(60*time.Second, "the cluster version", func() bool { return r.Status(n).Record.Version == state.ClusterVersion })
+	noError(t, admin.Call(t.Context(), http.MethodPut, "/contacts/10801", contact, nil))
+	r.Until(60*time.Second, "the terminal to know the card's owner", func() bool {
+		radios, err := peer.List[fleet.Radio](t.Context(), admin, "/radios?unit=10801")
+		return err == nil && len(radios) == 1 && radios[0].System == "bd"
+	})
 	handset.Type(242286, encodeGB18030(t, "山口水位三米"))
 	for from, text := range map[string]string{"17401234567": "桥断了", "13900001111": "我是\f路人"} {
 		if err := phone.Text(from, text); err != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/notify/handset"
+	"github.com/guantong-net/guantong/fusion/people/owners"
 	"github.com/guantong-net/guantong/fusion/radio"
 	"github.com/guantong-net/guantong/fusion/storage/sealed"
 	"github.com/guantong-net/guantong/transports/kind"
@@ -20,7 +21,7 @@ func (s *equipment) host() kind.Host {
 		Node: s.cfg.ForKinds(), Log: s.log, NewID: newID, Vault: s.data.Vault, Record: s.node, Topics: s.nodes.topics(),
 		Radio: s.radioDeps(), Desk: s.openDesk, Raise: s.help.alarms.Raise, Time: s.clock.beidouTime(),
 		Texts: kind.Texts{Inboxes: s.inboxes, Sent: s.sentTexts, Spool: s.spool, Admits: s.people.directory.Admits},
-		Lines: s.telephony.lines,
+		Lines: s.telephony.lines, Owners: s.people.owners, Fleet: s.fleet,
 		Calls: kind.Calls{Events: s.telephony.switchboard, Incoming: s.telephony.switchboard},
 	}
 	if h.OtherSites {
@@ -30,13 +31,17 @@ func (s *equipment) host() kind.Host {
 }
 
 func (s *equipment) radioDeps() radio.Deps {
-	return radio.Deps{Talks: s.speech.talks, Nets: s.radioNets, NewID: newID, Log: s.log}
+	return radio.Deps{Talks: s.speech.talks, Nets: s.radioNets, NewID: newID, Log: s.log,
+		Owner: func(gateway, number string) string {
+			return s.people.owners.System(nil, gateway, owners.AnyRadio).Name(number)
+		}}
 }
 
 // openDesk is kind.Host.Desk.
 func (s *equipment) openDesk(c handset.Config, modem func() handset.Texter) *handset.Desk {
 	return handset.New(c, handset.Deps{
-		Record: s.node, Inbox: func() (fusion.Number, bool) { return s.people.directory.TrunkEntry(c.Name, "") },
+		Record: s.node, Book: s.people.owners,
+		Inbox: func() (fusion.Number, bool) { return s.people.directory.TrunkEntry(c.Name, "") },
 		Heard: s.people.presence.Heard, Inboxes: s.inboxes, Sent: s.sentTexts(c.Name), Outcomes: s.texted, Log: s.log,
 		Up:         func() bool { return modem().Up() },
 		Send:       func(x handset.Text) (func(), error) { return modem().Offer(x) },

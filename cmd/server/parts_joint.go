@@ -16,8 +16,9 @@ import (
 func (s *server) follower() *follow.Follower {
 	return &follow.Follower{
 		Site: s.cfg.Site.Number, Record: s.node, Directory: s.people.directory, Board: s.telephony.switchboard,
-		Talks: s.speech.talks,
-		House: s.speech.conferences, Orders: s.orders.giver,
+		Talks: s.speech.talks, Owners: s.people.owners,
+		Reowned: func() { s.warnings.sender.SetTexters(s.equipment.texters()) }, // their numbers have changed
+		House:   s.speech.conferences, Orders: s.orders.giver,
 		Requested: s.pictures.clips.Wake, // somebody has requested pictures
 		Shown: func() { // the cameras that a conference shows to other sites may have changed
 			if s.pictures.remoteVideo != nil {

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"strings"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/nodes/gossip"
 	"github.com/guantong-net/guantong/fusion/people/directory"
 	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/people/owners"
 	"github.com/guantong-net/guantong/fusion/people/presence"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
@@ -24,13 +26,15 @@ type people struct {
 	lastSeen       *presence.LastSeen
 	enrolledPhones *gossip.Phones
 	directory      *directory.Directory
+	owners         *owners.Book
 }
 
 func (s *people) open() (err error) {
 	s.presence = presence.New(time.Now)
 	s.lastSeen = s.newLastSeen()
 	s.directory, err = directory.New(s.cfg.Directory(), s.node, s.hasConsole)
-	return err
+	s.owners = owners.NewBook(s.node)
+	return cmp.Or(err, s.owners.Load())
 }
 
 // newLastSeen creates the keeper that records when units were last present. It must be created before this

@@ -45,13 +45,17 @@ func (r *reloader) Last() wire.Reload {
 		switch st := gw.State(); {
 		case st.Fault != "" && st.Why != "": // a modem has a fault without a cause until its port was tried
 			c.State, c.Fault, c.Why = "faulty", st.Fault, st.Why
-		case st.Up && r.equipment.hasAnswered(gw, st):
+		case st.Up && r.equipment.hasAnswered(gw, st), st.Kind == "" && r.worksElsewhere(c.Name):
 			c.State = "works"
 		default:
 			c.State = "untried"
 		}
 	}
 	return result
+}
+
+func (r *reloader) worksElsewhere(name string) bool {
+	return slices.ContainsFunc(r.equipment.gateways.All(), func(g wire.GatewayState) bool { return g.Name == name && g.Up })
 }
 
 // hasAnswered is false for a gateway that counts as up only because nothing has failed yet.

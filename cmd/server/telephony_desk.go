@@ -3,11 +3,14 @@ package server
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/guantong-net/guantong/clients/api"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/radio/fleet"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/switchboard"
 )
@@ -19,7 +22,7 @@ type siteCalls struct {
 }
 
 // Place implements api.Desk.
-func (d siteCalls) Place(_ context.Context, id fusion.ID, by api.Actor, p wire.Placing) (wire.CallInfo, error) {
+func (d siteCalls) Place(ctx context.Context, id fusion.ID, by api.Actor, p wire.Placing) (wire.CallInfo, error) {
 	idAlreadyUsed, _ := state.Find(d.telephony.node, (*state.View).Used, id)
 	call := switchboard.CallRequest{ID: id, Used: idAlreadyUsed, To: p.To, Digits: p.Digits, Trunk: p.Trunk,
 		Group: p.Group, Floor: p.Floor, Real: p.Real}
@@ -36,10 +39,39 @@ func (d siteCalls) Place(_ context.Context, id fusion.ID, by api.Actor, p wire.P
 		}
 		call.To = entry
 	}
+	radios := d.telephony.equipment.fleet
+	if system, number := state.Radio(input.Compact(call.Digits)).Parts(); radios.Named(system) != "" {
+		return d.callRadio(ctx, by, call, radios.Named(system), number)
+	}
 	if call.Digits != "" && call.Trunk == "" {
 		call.Trunk = d.telephony.chooseTrunk(call)
 	}
 	c, err := d.Site.Place(by, call)
+	if fusion.ReasonOf(err) == "not_reachable" && call.To != 0 && by.Name != "system" { // no page or telephone rings, but a radio may
+		for _, r := range radios.Of(call.To) {
+			if slices.Contains(r.Can, fleet.Call) && !r.Stunned && (r.Registered == nil || *r.Registered) {
+				call.To, call.Owner = 0, call.To
+				return d.callRadio(ctx, by, call, r.System, r.Number)
+			}
+		}
+	}
+	return callInfo(c), err
+}
+
+// callRadio makes a private call, at the node that has the radio's system.
+func (d siteCalls) callRadio(ctx context.Context, by api.Actor, call switchboard.CallRequest, system, number string) (
+	_ wire.CallInfo, err error) {
+	radios := d.telephony.equipment.fleet
+	if err := radios.Check(system, fleet.Call); err != nil {
+		return wire.CallInfo{}, err
+	}
+	call.Trunk, call.Digits = system, string(state.RadioIn(system, number))
+	var c switchboard.Call
+	if node := radios.Node(system); node != "" {
+		c, err = d.PlaceAt(ctx, node, by, call)
+	} else {
+		c, err = d.Site.Place(by, call)
+	}
 	return callInfo(c), err
 }
 

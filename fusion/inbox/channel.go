@@ -4,6 +4,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/state"
+	"maps"
 )
 
 // byText is the author of what a device without a user does.
@@ -11,9 +12,18 @@ const byText = "text reply"
 
 // Carrier returns the Person for a unit that carries a handset or a mobile, and is reached through a gateway.
 func (s *Service) Carrier(unit fusion.Number, gateway string) Person {
-	return s.As(func(v *state.View) (*dispatch.Actor, error) {
+	person := s.As(func(v *state.View) (*dispatch.Actor, error) {
 		return dispatch.ForUnit(v, unit, byText, fusion.ID{}.Derive(gateway), "")
 	})
+	return func(v *state.View) (*dispatch.Visibility, error) {
+		vis, err := person(v)
+		if err != nil {
+			return nil, err
+		}
+		// Anybody may join an open group, but its order is for its members, and a text doesn't say whose it is.
+		maps.DeleteFunc(vis.Groups, func(group fusion.Number, _ bool) bool { return v.IsOthersGroup(group, unit) })
+		return vis, nil
+	}
 }
 
 // Listener returns the Person for a unit that gets some groups by a channel, whether it is a member or not.

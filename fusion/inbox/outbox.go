@@ -90,7 +90,30 @@ func (o *Outbox) Undelivered(to string, it Item) { o.sent().giveUp(to, it.ID) }
 
 // Outcomes tells of an addressee's latest messages whether each has left, or was given up.
 func (o *Outbox) Outcomes(to string, limit int) (left map[fusion.ID]bool) {
-	return o.sent().latest(to, limit)
+	left = make(map[fusion.ID]bool)
+	for id, at := range o.Latest(to, limit) {
+		left[id] = at > 0
+	}
+	return left
+}
+
+// SentTimes has when messages left for an addressee, in Unix seconds. The time is negative for one that was given up.
+type SentTimes map[fusion.ID]int64
+
+// Latest returns an addressee's latest messages, for Adopt at another node.
+func (o *Outbox) Latest(to string, limit int) SentTimes { return o.sent().latest(to, limit) }
+
+// Adopt takes what has left through the same gateway at other nodes, by addressee.
+func (o *Outbox) Adopt(elsewhere map[string][]SentTimes) {
+	changed := false
+	for to, list := range elsewhere {
+		for _, times := range list {
+			changed = o.sent().adopt(to, times) || changed
+		}
+	}
+	if changed {
+		o.sent().save()
+	}
 }
 
 // withdrawUnlessIn takes a text out of the gateway's queue unless it is still due, so that an order doesn't leave after

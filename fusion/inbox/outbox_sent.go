@@ -136,7 +136,21 @@ func (x *sentLog) since(to string, from time.Time) (list []Sent, last time.Time)
 	return list, last
 }
 
-func (x *sentLog) latest(to string, limit int) (left map[fusion.ID]bool) {
+// adopt adds what it doesn't know, and what was given up. It reports whether there was any.
+func (x *sentLog) adopt(to string, times SentTimes) (changed bool) {
+	for id, at := range times {
+		x.mu.Lock()
+		own := x.times[to][id]
+		x.mu.Unlock()
+		if own == 0 || (own > 0 && at == -own) {
+			x.set(to, id, at)
+			changed = true
+		}
+	}
+	return changed
+}
+
+func (x *sentLog) latest(to string, limit int) SentTimes {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	times := x.times[to]
@@ -144,9 +158,9 @@ func (x *sentLog) latest(to string, limit int) (left map[fusion.ID]bool) {
 	newestFirst := slices.SortedFunc(maps.Keys(times), func(a, b fusion.ID) int {
 		return cmp.Or(cmp.Compare(ended(b), ended(a)), bytes.Compare(a[:], b[:]))
 	})
-	left = make(map[fusion.ID]bool)
+	latest := make(SentTimes)
 	for _, id := range newestFirst[:min(len(times), limit)] {
-		left[id] = times[id] > 0
+		latest[id] = times[id]
 	}
-	return left
+	return latest
 }

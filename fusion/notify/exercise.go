@@ -64,6 +64,9 @@ type exerciseTexter struct {
 	admits Admits
 }
 
+// Elsewhere implements Standby.
+func (t exerciseTexter) Elsewhere() bool { return isElsewhere(t.Texter) }
+
 // Address implements Texter.
 func (t exerciseTexter) Address(p Person, exercise string) (number string, characters int) {
 	if t.admits.Check(t.Name(), exercise) != nil {

@@ -38,6 +38,20 @@ type Person struct {
 	Mobiles []string // from the address book, as dialled
 }
 
+// OutOfReach is the reason of a Texter's error with the fault Busy if only this handset is off. The gateway then goes
+// on at its pace, and the text is tried again after outOfReachPause, for as long as it is wanted.
+const OutOfReach = "out_of_reach"
+
+const outOfReachPause = 20 * time.Second
+
+// Standby is a Texter that another node may have at present. This node then leaves its texts to that one.
+type Standby interface{ Elsewhere() bool }
+
+func isElsewhere(t Texter) bool {
+	s, ok := t.(Standby)
+	return ok && s.Elsewhere()
+}
+
 // Texter sends short texts through one gateway: a modem, an HTTP gateway, Beidou.
 type Texter interface {
 	// Name is the gateway's name in the configuration. The evidence shows it.

@@ -37,6 +37,8 @@ func (s *Sender) textDue(p *person) (time.Time, bool) {
 	case needsNoText || tries >= maxTextTries:
 	case tries >= quickTextTries && (last.Detail == undelivered || last.Reason == undeliverable):
 		// Give up: the gateway works, and charges for each try.
+	case last.Outcome == state.AttemptPostponed && last.Reason == OutOfReach:
+		return last.ended.Add(outOfReachPause), true
 	case p.waitsForTerminal(): // its link may be down, so a mobile gets the text too
 		return last.ended.Add(s.cfg.PageWait), true
 	case neverTexted && p.Sent.Means == state.ByPage: // their page may confirm first, which saves the text
@@ -103,7 +105,7 @@ func (s *Sender) room() map[string]int {
 		if s.gateways[t.Name()] == nil {
 			s.gateways[t.Name()] = &gateway{refusals: make(map[fusion.ID]refusals)}
 		}
-		if t.Name() == terminalsName && s.terminals.none() {
+		if (t.Name() == terminalsName && s.terminals.none()) || isElsewhere(t) {
 			continue
 		}
 		if !leads && time.Since(s.remoteTextAt[t.Name()]) < maxBackoff {
@@ -234,6 +236,9 @@ func (s *Sender) sendText(ctx context.Context, a *attempt, t plannedText) {
 		r := resultOf(state.AttemptSent, err)
 		atGateway := r.outcome
 		if errors.Is(err, ErrCut) { // the gateway works, and mustn't be slowed down
+			atGateway = state.AttemptSent
+		}
+		if r.reason == OutOfReach {
 			atGateway = state.AttemptSent
 		}
 		s.mu.Lock()

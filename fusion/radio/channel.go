@@ -25,6 +25,8 @@ type Deps struct {
 	Nets  *Nets // shared by all channels of the node
 	NewID func() fusion.ID
 	Log   *slog.Logger
+	// Owner returns the name of the person who has a radio, or "". It must not block, and may be nil.
+	Owner func(gateway, radio string) string
 }
 
 const (
@@ -69,7 +71,8 @@ type Channel struct {
 	txCommands    chan txCommand
 	done          <-chan struct{} // closed when Run ends
 
-	alarmed bool // the present call was reported as an emergency
+	failedJoins int  // in a row
+	alarmed     bool // the present call was reported as an emergency
 }
 
 // NewChannel makes a channel. It fails if the Config can't work.
@@ -103,7 +106,7 @@ func (c *Channel) Up(on bool) { c.post(event{kind: onUp, on: on}) }
 
 // Carrier says that somebody talks on the radio side. It may be repeated when more is known about the talker.
 // A different talker needs Gone first.
-func (c *Channel) Carrier(call Call) { c.post(event{kind: onCarrier, call: call}) }
+func (c *Channel) Carrier(call Call) { c.post(event{kind: onCarrier, call: c.named(call)}) }
 
 // Gone says that the talker on the radio side has stopped.
 func (c *Channel) Gone() { c.post(event{kind: onCarrierGone}) }
@@ -186,6 +189,8 @@ func (c *Channel) Run(ctx context.Context) error {
 
 // join joins the groups in which the channel has no seat yet.
 func (c *Channel) join(ctx context.Context) {
+	var missing []fusion.Number
+	defer func() { c.noteMissing(missing) }()
 	for i, r := range c.cfg.Routes {
 		if c.seats[i] != nil {
 			continue
@@ -197,10 +202,26 @@ func (c *Channel) join(ctx context.Context) {
 		if err != nil {
 			c.deps.Log.Debug("a radio channel's group is not there",
 				"channel", c.cfg.Name, "group", r.Group, "error", err)
+			if fusion.FaultOf(err) == fusion.NotFound {
+				missing = append(missing, r.Group)
+			}
 			continue
 		}
 		c.seats[i] = seat
 		seat.Hold(!c.up)
+	}
+}
+
+// noteMissing waits before it tells, since a node that starts may not have read its groups yet.
+func (c *Channel) noteMissing(groups []fusion.Number) {
+	const patience = 5 // tries
+	if c.failedJoins++; len(groups) == 0 {
+		c.failedJoins = 0
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.state.Missing = nil; c.failedJoins > patience {
+		c.state.Missing = groups
 	}
 }
 

@@ -1,6 +1,7 @@
 package radio
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 )
@@ -15,6 +16,15 @@ func callerName(channel string, c Call) string {
 		return channel + nameSeparator + who
 	}
 	return channel
+}
+
+// named puts the name of a radio's owner in the place of its alias.
+func (c *Channel) named(call Call) Call {
+	if c.deps.Owner != nil && call.Unit != 0 {
+		owner := c.deps.Owner(cmp.Or(c.cfg.Gateway, c.cfg.Name), strconv.FormatUint(uint64(call.Unit), 10))
+		call.Name = cmp.Or(owner, call.Name)
+	}
+	return call
 }
 
 // Caller splits the name of a talker on a radio into the channel and the radio's number and alias. ok is

@@ -13,6 +13,8 @@ type State struct {
 	Up     bool            // the gateway can carry speech
 	Groups []fusion.Number // its talk groups, the most important first
 	Nets   []string        // the radio nets of these groups
+	// Missing are those of Groups that the site has lacked for a while. Nobody there is heard.
+	Missing []fusion.Number
 	// OwnKind says that the channel carries only speech of its own vocoder, because there is no external
 	// vocoder. Others neither hear it nor are heard there.
 	OwnKind bool

@@ -22,6 +22,8 @@ type Contact struct {
 	Division warning.Division `json:"division,omitempty"` // where warnings find the person; empty: the site's
 	Deputy   fusion.Number    `json:"deputy,omitempty"`   // is called if the person doesn't answer
 	Superior fusion.Number    `json:"superior,omitempty"` // is called if the person doesn't confirm in time
+
+	Radios []Radio `json:"radios,omitempty"` // the numbers of the person's radios and Beidou cards
 }
 
 // MaxMobiles limits the telephone numbers of a person.
@@ -30,7 +32,9 @@ const MaxMobiles = 8
 const maxMobile = 20 // characters of one number
 
 // Empty reports whether the contact has nothing to keep.
-func (x Contact) Empty() bool { return len(x.Mobiles) == 0 && x.Duty == "" && !x.hasWarningFields() }
+func (x Contact) Empty() bool {
+	return len(x.Mobiles)+len(x.Radios) == 0 && x.Duty == "" && !x.hasWarningFields()
+}
 
 func (x Contact) hasWarningFields() bool { return x.Division != "" || x.Deputy != 0 || x.Superior != 0 }
 
@@ -43,6 +47,14 @@ func (x Contact) Check() error {
 		digits := strings.TrimPrefix(m, "+")
 		if len(digits) < 3 || len(m) > maxMobile || strings.Trim(digits, "0123456789") != "" {
 			return refuse.Bad("bad_telephone", "%.40q is no telephone number: 3 to %d digits", m, maxMobile)
+		}
+	}
+	if len(x.Radios) > MaxRadios {
+		return refuse.Bad("too_many_radios", "a person has at most %d radios", MaxRadios)
+	}
+	for _, r := range x.Radios {
+		if err := r.Check(); err != nil {
+			return err
 		}
 	}
 	if x.Unit != 0 && (x.Deputy == x.Unit || x.Superior == x.Unit) {

@@ -36,8 +36,12 @@ func DevicesOf(r kv.Source, u Unit) (d Devices) {
 	if kv.Has(r, table.Extension.Of(u.Number)) {
 		d |= HasExtension
 	}
-	if x, _ := kv.Get[Contact](r, table.Contact.Of(u.Number)); len(x.Mobiles) > 0 {
+	x, _ := kv.Get[Contact](r, table.Contact.Of(u.Number))
+	if len(x.Mobiles) > 0 {
 		d |= HasMobile
+	}
+	if len(x.Radios) > 0 {
+		d |= HasRadio
 	}
 	return d
 }

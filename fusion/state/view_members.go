@@ -54,3 +54,12 @@ func (v *View) ReachableUnits(group, after fusion.Number, limit int) (units []Un
 	})
 	return units, more && err == nil, err
 }
+
+// IsOthersGroup reports whether a group is open and has members, and a unit isn't one of them.
+func (v *View) IsOthersGroup(group, unit fusion.Number) bool {
+	others, _ := kv.Ask(v.r, func(r kv.Source) bool { // false if the record can't be read
+		g, _ := kv.Get[Group](r, table.Group.Of(group))
+		return g.Open && len(kv.Keys(r, table.Member.Of(group), 1)) > 0 && !kv.Has(r, table.Member.Of(group).Number(unit))
+	})
+	return others
+}

@@ -108,18 +108,33 @@ func (s *Site) Close() {
 
 // Place makes a call for a console. If the request is repeated, at any node, it returns the same call.
 func (s *Site) Place(by User, req CallRequest) (Call, error) {
-	if !req.ID.IsZero() {
-		if c, ok := s.Call(req.ID); ok {
-			return c.forRepeatedRequest(by)
-		}
-		s.mu.Lock()
-		version, ok := s.ended.find(req.ID)
-		s.mu.Unlock()
-		if ok {
-			return version.Call.forRepeatedRequest(by)
-		}
+	if c, ok := s.liveOrEnded(req.ID); ok {
+		return c.forRepeatedRequest(by)
 	}
 	return s.board.Place(by, req)
+}
+
+// PlaceAt is Place for a trunk that only another node has. The request needs an ID.
+func (s *Site) PlaceAt(ctx context.Context, node string, by User, req CallRequest) (Call, error) {
+	if _, known := s.liveOrEnded(req.ID); !known {
+		if err := s.ask(ctx, node, callAction{Call: req.ID, Verb: "place", By: by, Place: &req}); err != nil {
+			return Call{}, err
+		}
+	}
+	if c, ok := s.liveOrEnded(req.ID); ok {
+		return c.forRepeatedRequest(by)
+	}
+	return Call{}, errNodeGone
+}
+
+func (s *Site) liveOrEnded(id fusion.ID) (Call, bool) {
+	if c, ok := s.Call(id); ok || id.IsZero() {
+		return c, ok
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	version, ok := s.ended.find(id)
+	return version.Call, ok
 }
 
 // Call returns one live call of the site.

@@ -175,14 +175,19 @@ func (s *Switchboard) Release() (calls []Call) {
 
 // callAction is an action on a call by a dispatcher or a party.
 type callAction struct {
-	Call fusion.ID     `json:"call"`
-	Verb string        `json:"verb"`
-	By   User          `json:"by"`
-	To   fusion.Number `json:"to,omitempty"`
+	Call  fusion.ID     `json:"call"`
+	Verb  string        `json:"verb"`
+	By    User          `json:"by"`
+	To    fusion.Number `json:"to,omitempty"`
+	Place *CallRequest  `json:"place,omitempty"`
 }
 
 // perform carries out an action on a call of this node.
 func (s *Switchboard) perform(action callAction) (err error) {
+	if action.Place != nil {
+		_, err = s.Place(action.By, *action.Place)
+		return err
+	}
 	switch action.Verb {
 	case "answer":
 		_, err = s.Answer(action.Call, action.By)

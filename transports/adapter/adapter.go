@@ -15,21 +15,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/adapter/child"
-	"github.com/guantong-net/guantong/transports/adapter/protocol"
+	"github.com/guantong-net/guantong/transports/httpgate"
 )
-
-// role joins an adapter's sessions to the server. Only run may block.
-type role interface {
-	// run does the work that outlasts the sessions.
-	run(ctx context.Context)
-	// attach says that a session's device works, and detach that it no longer does.
-	attach(s *session)
-	detach()
-	// hear takes a line of the role. It is called even while the device is down.
-	hear(s *session, m protocol.Message)
-	// describe adds what only this role knows.
-	describe(*transports.GatewayState)
-}
 
 // program is a running adapter; child.Process implements it.
 type program interface {
@@ -42,7 +29,10 @@ type program interface {
 // Adapter keeps an adapter's program running. It implements transports.Gateway.
 type Adapter struct {
 	settings Settings
-	role     role
+	roles    roles
+	sender   *sender // of packets and texts, which share the device's period
+	calls    *calls  // nil without the role radio
+	remote   *remote // nil: the server starts the program
 	health   *health
 	log      *slog.Logger
 	logLines *rate.Limiter // of all runs
@@ -55,11 +45,12 @@ const (
 	steadyAfter = time.Minute // a run of this length resets the pause
 )
 
-// newAdapter returns an Adapter that still lacks its role.
+// newAdapter returns an Adapter that still lacks its roles.
 func newAdapter(s Settings, log *slog.Logger) *Adapter {
 	log = log.With("adapter", s.Name)
 	start := func() (program, error) { return child.Start(s.Command, cmp.Or(s.Directory, "/")) }
-	return &Adapter{settings: s, health: newHealth(log), log: log, start: start,
+	h := newHealth(log)
+	return &Adapter{settings: s, health: h, sender: newSender(s, h), log: log, start: start,
 		logLines: rate.NewLimiter(loggedPerSecond, loggedAtOnce)}
 }
 
@@ -70,8 +61,16 @@ func (a *Adapter) Name() string { return a.settings.Name }
 func (a *Adapter) State() transports.GatewayState {
 	s := a.health.state()
 	s.Name, s.Kind = a.settings.Name, kindName
-	s.Port = fmt.Sprintf("%s (%s)", a.settings.Command[0], a.settings.Role)
-	a.role.describe(&s)
+	switch {
+	case a.remote == nil:
+		s.Port = a.settings.Command[0]
+	case a.remote.holders.shownElsewhere(s.Name):
+		return transports.GatewayState{Name: s.Name}
+	default:
+		s.Kind, s.Port = remoteKind, cmp.Or(s.Port, httpgate.Prefix+s.Name+"/")
+	}
+	s.Port = fmt.Sprintf("%s (%s)", s.Port, a.settings.role())
+	a.roles.describe(&s)
 	return s
 }
 
@@ -79,10 +78,15 @@ func (a *Adapter) State() transports.GatewayState {
 func (a *Adapter) Run(ctx context.Context) error {
 	var running sync.WaitGroup
 	defer running.Wait()
-	// The role outlasts the last session, which may still say that a text has left.
+	// The roles outlast the last session, which may still say that a text has left.
 	roleCtx, stopRole := context.WithCancel(context.WithoutCancel(ctx))
 	defer stopRole()
-	running.Go(func() { a.role.run(roleCtx) })
+	running.Go(func() { a.roles.run(roleCtx) })
+	running.Go(func() { a.sender.run(roleCtx) })
+	if a.remote != nil {
+		a.remote.run(ctx)
+		return nil
+	}
 	backoff := jobs.Backoff{First: firstPause, Longest: maxPause}
 	backoff.Reconnect(ctx, steadyAfter, func() { a.runOnce(ctx) })
 	return nil
@@ -95,14 +99,18 @@ func (a *Adapter) runOnce(ctx context.Context) {
 		a.health.down(transports.FaultUnplugged, "the program can't be started: "+err.Error())
 		return
 	}
+	a.serve(ctx, a.newSession(ctx), p)
+}
+
+// serve speaks with a program until it fails or ctx ends.
+func (a *Adapter) serve(ctx context.Context, s *session, p program) {
 	defer p.Close()
-	s := newSession(ctx, a.settings.Role, a.role, a.health)
 	var running sync.WaitGroup
 	defer running.Wait()
 	running.Go(func() { s.write(p) })
 	running.Go(func() { s.read(p) })
 	running.Go(func() { a.logErrors(p.Stderr()) })
-	cause := s.supervise(a.settings.Name)
+	cause := s.supervise()
 	if ctx.Err() != nil {
 		a.health.stopped()
 		_ = p.Stop()

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/testbed/check/leaks"
+	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/adapter/protocol"
 )
 
@@ -122,4 +123,9 @@ func wantFault(t *testing.T, a *Adapter, up bool, fault, why string) {
 	if s := a.State(); s.Up != up || s.Fault != fault || !strings.Contains(s.Why, why) {
 		t.Errorf("up %v, fault %q: %s; want %v, %q: %s", s.Up, s.Fault, s.Why, up, fault, why)
 	}
+}
+
+func newPackets(s Settings, log *slog.Logger) (*Adapter, transports.ThinBearer) {
+	a := newAdapter(s, log)
+	return a, a.addPackets()
 }

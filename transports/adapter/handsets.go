@@ -4,16 +4,17 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"log/slog"
-	"sync"
+	"strconv"
 	"sync/atomic"
 	"time"
 
 	lru "github.com/hashicorp/golang-lru/v2"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/notify/handset"
+	"github.com/guantong-net/guantong/fusion/people/owners"
 	"github.com/guantong-net/guantong/fusion/quota"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/adapter/protocol"
@@ -36,60 +37,67 @@ type desk interface {
 // handsets is the role that exchanges texts with people. As a notify.Texter it sends them warnings.
 type handsets struct {
 	desk       desk // must be set before the adapter runs
-	settings   Settings
-	health     *health
-	sender     *sender
+	adapter    *Adapter
+	people     owners.System
+	commands   *commands
 	intake     *intake
 	receipts   *lru.Cache[protocol.Word, func(bool)] // handset.Text.Delivered, by the text's ID
+	attempts   *lru.Cache[fusion.ID, int]            // how often each handset.Text.Key was refused
 	refusals   *quota.Rate                           // by handset
 	characters atomic.Int64
 }
 
-func newHandsets(s Settings, log *slog.Logger) (*Adapter, *handsets) {
-	a := newAdapter(s, log)
-	h := &handsets{settings: s, health: a.health, sender: newSender(a.health),
+// addHandsets adds the role.
+func (a *Adapter) addHandsets(people owners.System, c *commands) *handsets {
+	h := &handsets{adapter: a, people: people, commands: c,
 		refusals: quota.NewRate(1/refusedPause.Seconds(), 1, time.Now)}
-	h.intake = newIntake(s.carriers(), a.health, h.store)
+	h.intake = newIntake(people, a.health, h.store)
 	h.receipts, _ = lru.New[protocol.Word, func(bool)](maxAwaited) // fails only for a size below 1
-	a.role = h
-	return a, h
+	h.attempts, _ = lru.New[fusion.ID, int](maxAwaited)
+	a.roles = append(a.roles, h)
+	return h
 }
 
-func (h *handsets) run(ctx context.Context) {
-	var running sync.WaitGroup
-	defer running.Wait()
-	running.Go(func() { h.intake.run(ctx) })
-	h.sender.run(ctx)
-}
-
-func (h *handsets) attach(s *session) {
-	h.characters.Store(int64(s.hello.Characters))
-	h.sender.attach(s)
-}
-
-func (h *handsets) detach()                           { h.sender.detach() }
+func (h *handsets) run(ctx context.Context)           { h.intake.run(ctx) }
+func (h *handsets) attach(s *session)                 { h.characters.Store(int64(s.hello.Characters)) }
+func (h *handsets) detach()                           {}
 func (h *handsets) describe(*transports.GatewayState) {}
 
-func (h *handsets) hear(s *session, m protocol.Message) {
-	switch {
-	case m.Type == protocol.Receipt:
+func (h *handsets) hear(s *session, m protocol.Message) bool {
+	switch m.Type {
+	case protocol.Receipt:
 		if delivered, found := h.receipts.Peek(m.Of); found && h.receipts.Remove(m.Of) {
 			delivered(*m.Arrived)
 		}
 		s.reply(m.ID, nil)
-	case m.Type == protocol.Place && h.intake.carriers.of(m.From) == 0:
-		h.health.count("unknown_handset")
-		s.reply(m.ID, refusal{why: "the configuration doesn't list this handset", final: true})
-	default:
+	case protocol.Place:
+		if h.people.Unit(string(m.From)) != 0 {
+			h.intake.take(s, m)
+			break
+		}
+		h.adapter.health.count("unknown_handset")
+		s.reply(m.ID, refusal{why: "this handset has no owner in the address book", final: true})
+	case protocol.Code:
+		// A code is its meaning as a text, so that 收到 confirms an order and 求救 raises an alert.
+		m.Text = cmp.Or(h.adapter.settings.Codes[string(m.Code)], m.Text, "状态码 "+string(m.Code))
+		fallthrough
+	case protocol.Text, protocol.SOS:
 		h.intake.take(s, m)
+	default:
+		return false
 	}
+	return true
 }
 
 func (h *handsets) store(ctx context.Context, m protocol.Message) error {
 	from, id, at := string(m.From), string(m.ID), m.At(time.Now())
 	switch m.Type {
 	case protocol.Place:
-		return h.desk.TakePlace(ctx, from, *m.Lat, *m.Lon, m.Accuracy, at)
+		err := h.desk.TakePlace(ctx, from, *m.Lat, *m.Lon, m.Accuracy, at)
+		if err == nil && !input.NoFix(*m.Lat, *m.Lon) {
+			h.commands.located(from, at)
+		}
+		return err
 	case protocol.SOS:
 		return h.desk.TakeHelp(ctx, from, m.Text, id, m.Lat, m.Lon)
 	}
@@ -98,12 +106,15 @@ func (h *handsets) store(ctx context.Context, m protocol.Message) error {
 
 // texter is made anew each time, since the program tells how long a warning may be.
 func (h *handsets) texter() handset.Texter {
-	return handset.Texter{Gateway: h.settings.Name, People: h.settings.Handsets.People, Up: h.sender.isUp,
+	return handset.Texter{Gateway: h.Name(), Owners: h.people, Up: h.adapter.sender.isUp,
 		Offer: h.offer, Characters: cmp.Or(int(h.characters.Load()), defaultCharacters)}
 }
 
 // Name implements notify.Texter.
-func (h *handsets) Name() string { return h.settings.Name }
+func (h *handsets) Name() string { return h.adapter.Name() }
+
+// Elsewhere implements notify.Standby.
+func (h *handsets) Elsewhere() bool { return h.adapter.Elsewhere() }
 
 // Address implements notify.Texter.
 func (h *handsets) Address(p notify.Person, text string) (number string, characters int) {
@@ -114,24 +125,45 @@ func (h *handsets) Address(p notify.Person, text string) (number string, charact
 func (h *handsets) Send(ctx context.Context, x notify.Text) error { return h.texter().Send(ctx, x) }
 
 func (h *handsets) offer(x handset.Text) (withdraw func(), err error) {
-	if h.refusals.Spent(x.To) {
-		return nil, fusion.E(fusion.Busy, "text_not_sent", "the adapter has just failed to reach this handset")
+	radio := h.commands.roll.Of(x.To)
+	if radio.Stunned {
+		return nil, fusion.E(fusion.Busy, notify.OutOfReach, "the radio is stunned, so it may be in a stranger's hands")
 	}
-	m := protocol.Message{Type: protocol.Text, ID: newID(), To: protocol.Word(x.To), Text: x.Text}
+	if h.refusals.Spent(x.To) {
+		return nil, fusion.E(fusion.Busy, h.refusalReason(x.To), "the adapter has just failed to reach this handset")
+	}
+	m := protocol.Message{Type: protocol.Text, ID: newID(), To: protocol.Word(radio.Number), Text: x.Text}
+	attempt, _ := h.attempts.Get(x.Key)
+	if !x.Key.IsZero() { // the next node gives it the same ID, so the adapter can tell that it has sent it
+		m.ID = protocol.Word(x.Key.Derive(strconv.Itoa(attempt)).String())
+	}
 	if x.Delivered != nil {
 		h.receipts.Add(m.ID, x.Delivered)
 	}
 	done := func(err error) {
 		if r, refused := errors.AsType[refusal](err); refused && !r.final {
 			h.refusals.Allow(x.To)
+			if !x.Key.IsZero() {
+				h.attempts.Add(x.Key, attempt+1)
+			}
 		}
-		x.Done(faultOf(err))
+		x.Done(faultOf(err, h.refusalReason(x.To)))
 	}
-	return h.sender.add(&outgoing{message: m, level: x.Level, expires: x.Expires, outlasts: true, done: done})
+	return h.adapter.sender.add(&outgoing{message: m, level: x.Level, expires: x.Expires, outlasts: true, done: done,
+		retry: attempt > 0, mayBeOff: func() bool { return h.refusalReason(x.To) == notify.OutOfReach }})
+}
+
+// refusalReason blames the radio if its system hasn't said that it is on. Other networks don't tell.
+func (h *handsets) refusalReason(number string) string {
+	on := h.commands.roll.Of(number).Registered
+	if (on == nil && h.adapter.calls != nil) || (on != nil && !*on) {
+		return notify.OutOfReach
+	}
+	return "text_not_sent"
 }
 
 // faultOf tells the inbox whether to offer a refused text again.
-func faultOf(err error) error {
+func faultOf(err error, reason string) error {
 	r, refused := errors.AsType[refusal](err)
 	switch {
 	case !refused:
@@ -139,5 +171,5 @@ func faultOf(err error) error {
 	case r.final:
 		return fusion.E(fusion.BadRequest, "text_refused", "the adapter refuses the text: %s", r.why)
 	}
-	return fusion.E(fusion.Busy, "text_not_sent", "the adapter couldn't send the text: %s", r.why)
+	return fusion.E(fusion.Busy, reason, "the adapter couldn't send the text: %s", r.why)
 }

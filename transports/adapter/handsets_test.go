@@ -63,7 +63,8 @@ func (d *slowDesk) TakeHelp(_ context.Context, from, _, _ string, _, _ *float64)
 
 func runHandsets(t *testing.T, script func(*fake, protocol.Message)) (*Adapter, *handsets, *slowDesk, *fakes) {
 	people := handset.Config{People: []handset.Person{{Number: "07", Unit: 10821}, {Number: "8", Unit: 10822}}}
-	a, h := newHandsets(Settings{Name: "pager", Role: protocol.Handsets, Command: []string{"fake"}, Handsets: people}, quiet())
+	a := newAdapter(Settings{Name: "pager", Role: protocol.Handsets, Command: []string{"fake"}, Handsets: people}, quiet())
+	h := a.addHandsets(people.Owners(nil), a.addCommands(nil, people.Owners(nil)))
 	d := &slowDesk{}
 	h.desk = d
 	runs := runFakes(t, a, `"role":"handsets"`, script)

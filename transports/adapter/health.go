@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"net"
 	"slices"
 	"strconv"
 	"strings"
@@ -30,6 +31,7 @@ type health struct {
 	now      transports.GatewayState // without the troubles
 	troubles []trouble               // the latest of each reason, the newest first
 	restarts int
+	can      string // from the last hello
 }
 
 // trouble is something that went wrong lately.
@@ -50,6 +52,9 @@ func (h *health) state() transports.GatewayState {
 	defer h.mu.Unlock()
 	s := h.now
 	s.Bad, s.Facts = maps.Clone(s.Bad), []transports.Fact{{Name: "restarts", Value: strconv.Itoa(h.restarts)}}
+	if h.can != "" {
+		s.Facts = append(s.Facts, transports.Fact{Name: "can", Value: h.can})
+	}
 	var whys []string
 	if s.Why != "" {
 		whys = append(whys, s.Why)
@@ -71,11 +76,32 @@ func (h *health) set(up bool, fault, why string) {
 	h.now.Up, h.now.Fault, h.now.Why = up, fault, why
 }
 
-func (h *health) greeted(device string) {
+func (h *health) greeted(device, can string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.now.Device, h.now.Signal = input.Excerpt(device), ""
+	h.now.Device, h.now.Signal, h.can = input.Excerpt(device), "", input.Excerpt(can)
 	h.set(true, "", "")
+}
+
+// connected says that an adapter on another machine has connected.
+func (h *health) connected(from string) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.now.Port = from
+	h.set(false, transports.FaultNoAnswer, "the program hasn't said hello yet")
+}
+
+// turnedAway counts a refused connection. Anybody can cause one, so it only explains why the adapter is missing.
+func (h *health) turnedAway(reason, from string) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	host, _, _ := net.SplitHostPort(from)
+	if h.badLines.Allow() {
+		h.log.Warn("an adapter's connection was refused", "from", host, "reason", reason)
+	}
+	if h.now.Bad[reason]++; !h.now.Up {
+		h.set(false, transports.FaultRefused, "a connection from "+host+" was refused: "+reason)
+	}
 }
 
 // reported takes a status line.

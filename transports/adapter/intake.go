@@ -11,6 +11,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/help"
+	"github.com/guantong-net/guantong/fusion/people/owners"
 	"github.com/guantong-net/guantong/fusion/quota"
 	"github.com/guantong-net/guantong/transports/adapter/protocol"
 )
@@ -33,9 +34,9 @@ var errTooMany = refusal{why: "too many at once: repeat it later"}
 // intake stores texts, places and calls for help, and acknowledges each once it is stored. The three have lanes of
 // their own, and each sender has a share of a lane, so a flood holds up only its like.
 type intake struct {
-	store    func(context.Context, protocol.Message) error
-	carriers carriers
-	health   *health
+	store  func(context.Context, protocol.Message) error
+	people owners.System
+	health *health
 
 	help, texts, places lane
 	stored              *lru.Cache[fusion.ID, struct{}]
@@ -56,12 +57,12 @@ type arrival struct {
 	session *session
 }
 
-func newIntake(c carriers, h *health, store func(context.Context, protocol.Message) error) *intake {
+func newIntake(people owners.System, h *health, store func(context.Context, protocol.Message) error) *intake {
 	newLane := func() lane {
 		return lane{make(chan arrival, maxInLane), quota.NewRate(senderPerSecond, senderAtOnce, time.Now),
 			quota.NewRate(strangersPerSecond, strangersAtOnce, time.Now)}
 	}
-	in := &intake{store: store, carriers: c, health: h, help: newLane(), texts: newLane(), places: newLane(),
+	in := &intake{store: store, people: people, health: h, help: newLane(), texts: newLane(), places: newLane(),
 		storing: make(map[fusion.ID]bool)}
 	in.stored, _ = lru.New[fusion.ID, struct{}](maxRemembered) // fails only for a size below 1
 	return in
@@ -104,7 +105,7 @@ func (in *intake) laneOf(m protocol.Message) lane {
 }
 
 func (in *intake) admits(l lane, from protocol.Word) bool {
-	if unit := in.carriers.of(from); unit != 0 {
+	if unit := in.people.Unit(string(from)); unit != 0 {
 		return l.senders.Allow("unit " + unit.String())
 	}
 	return !l.strangers.Spent("") && l.senders.Allow("stranger "+string(from)) && l.strangers.Allow("")

@@ -11,6 +11,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/duty/problem"
 	"github.com/guantong-net/guantong/fusion/notify/escalation"
 	"github.com/guantong-net/guantong/fusion/notify/handset"
+	"github.com/guantong-net/guantong/fusion/people/owners"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/adapter/protocol"
@@ -23,22 +24,25 @@ const kindName = "adapter"
 func Kind() kind.Kind {
 	return kind.Kind{Key: "adapters", Noun: "adapter",
 		Settings: kind.List(describe), Terminal: kind.List(describeAtTerminal),
-		Gateways: kind.Names{kindName: problem.Say("外接适配程序", "Adapter")},
+		Shared: func(h kind.Host) any { return newHolders(h) },
+		Gateways: kind.Names{kindName: problem.Say("外接适配程序", "Adapter"),
+			remoteKind: problem.Say("远程适配程序", "Remote adapter")},
+		Traits:   map[string]kind.Traits{remoteKind: {AnyNode: true}},
 		Handsets: kind.Names{kindName: problem.Say("手持机", "handset")}}
 }
 
 func describe(s Settings, n kind.Node) (kind.Device, error) {
-	d, err := kind.Device{Name: s.Name, Open: s.open, Codec2: s.Role == protocol.Packets}, s.check(n.Site)
+	d, err := kind.Device{Name: s.Name, Open: s.open, Codec2: s.has(protocol.Packets)}, s.check(n.Site)
 	for _, p := range s.Peers {
 		d.Neighbours = append(d.Neighbours, kind.Neighbour{Site: p.site(), Address: p.Address})
 	}
 	if len(s.Peers) > 0 && !n.OtherSites {
 		err = errors.Join(err, kind.ErrNeedsNodePort)
 	}
-	if s.Role == protocol.Handsets {
+	if s.has(protocol.Handsets) {
 		d.Texts, d.Handsets = true, s.people()
 	}
-	if s.Role == protocol.Radio {
+	if s.has(protocol.Radio) {
 		d.Net = s.net()
 	}
 	return d, err
@@ -68,33 +72,53 @@ func describeAtTerminal(t terminalSettings, n kind.Node) (kind.Device, error) {
 		Unencrypted: t.Unencrypted}, n)
 }
 
+// people takes the address book's bare numbers only for a radio system. In another network they are strangers'.
 func (s Settings) people() handset.Config {
 	c := s.Handsets
 	c.Name, c.By, c.Via, c.ListedOnly = s.Name, s.Name, kindName, true
+	if c.Systems, c.Roams = []string{s.Name}, s.TokenFile != ""; s.has(protocol.Radio) {
+		c.Systems, c.Via = append(c.Systems, owners.AnyRadio), "radio"
+	}
 	return c
 }
 
-func (s Settings) open(h kind.Host) (kind.Parts, error) {
-	switch s.Role {
-	case protocol.Packets:
-		a, bearer := newPackets(s, h.Log)
-		return kind.Parts{Gateways: []transports.Gateway{a}, Thin: bearer}, nil
-	case protocol.Handsets:
-		a, role := newHandsets(s, h.Log)
-		desk := h.Desk(s.people(), role.texter)
-		role.desk = desk
-		return kind.Parts{Gateways: []transports.Gateway{a}, Texter: role, Desk: desk}, nil
+func (s Settings) open(h kind.Host) (parts kind.Parts, err error) {
+	a, people := newAdapter(s, h.Log), s.people().Owners(h.Owners)
+	parts.Gateways = []transports.Gateway{a}
+	var commands *commands
+	if s.has(protocol.Radio) || s.has(protocol.Handsets) {
+		commands = a.addCommands(h.Fleet, people)
 	}
-	c := s.channel()
-	if turn := h.Turn(s.net()); turn > 0 {
-		c.Wait = turn + 10*time.Second // speech waits for a data modem on the same frequency
+	if s.has(protocol.Radio) {
+		if parts.InCall, err = a.openRadio(h, people); err != nil {
+			return kind.Parts{}, err
+		}
 	}
-	a, err := newRadio(s, c, h.Radio, func(ctx context.Context, alert state.Alert) error {
+	if s.has(protocol.Handsets) {
+		role := a.addHandsets(people, commands)
+		parts.Texter, parts.Desk = role, h.Desk(s.people(), role.texter)
+		role.desk = parts.Desk
+	}
+	if s.has(protocol.Packets) {
+		parts.Thin = a.addPackets()
+	}
+	if s.TokenFile != "" {
+		parts.Handler, err = a.takeConnections(h.Shared.(*holders))
+	}
+	return parts, err
+}
+
+func (a *Adapter) openRadio(h kind.Host, people owners.System) (inCall func() bool, _ error) {
+	var wait time.Duration
+	if turn := h.Turn(a.settings.net()); turn > 0 {
+		wait = turn + 10*time.Second // speech waits for a data modem on the same frequency
+	}
+	role, err := a.addRadio(h.Radio, wait, people, func(ctx context.Context, alert state.Alert) error {
 		return escalation.RaiseAndWait(ctx, h.Record, h.Raise, alert)
 	})
 	if err != nil {
-		return kind.Parts{}, err
+		return nil, err
 	}
-	inCall := func() bool { return a.State().Channels[0].InCall() }
-	return kind.Parts{Gateways: []transports.Gateway{a}, InCall: inCall}, nil
+	role.calls.board = h.Calls
+	return role.inCall, nil
 }

@@ -36,21 +36,12 @@ func (l *link) Remote() string { return l.peer.Address }
 // Close implements transports.ThinLink.
 func (l *link) Close(string) { l.End() }
 
-func (l *link) isOver() bool {
-	select {
-	case <-l.Done():
-		return true
-	default:
-		return false
-	}
-}
-
 // SendPacket implements transports.ThinLink.
 func (l *link) SendPacket(ctx context.Context, level fusion.Precedence, packet []byte) error {
 	switch {
 	case len(packet) == 0 || len(packet) > l.profile.Frame:
 		return transports.ErrTooLarge
-	case l.isOver():
+	case isClosed(l.Done()):
 		return transports.ErrClosed
 	case ctx.Err() != nil:
 		return transports.ErrNotSent

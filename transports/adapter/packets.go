@@ -2,7 +2,6 @@ package adapter
 
 import (
 	"context"
-	"log/slog"
 	"sync"
 	"time"
 
@@ -18,13 +17,13 @@ const (
 	reofferEvery = 10 * time.Second
 )
 
-// newPackets returns an adapter and its bearer. Both must be run.
-func newPackets(s Settings, log *slog.Logger) (*Adapter, transports.ThinBearer) {
-	a := newAdapter(s, log)
-	p := &packets{name: s.Name, peers: s.Peers, health: a.health, sender: newSender(a.health),
-		clear: s.Unencrypted, changed: make(chan struct{}, 1)}
-	a.role = p
-	return a, p
+// addPackets adds the role, and returns its bearer, which must be run too.
+func (a *Adapter) addPackets() transports.ThinBearer {
+	s := a.settings
+	p := &packets{name: s.Name, peers: s.Peers, health: a.health, sender: a.sender, clear: s.Unencrypted,
+		changed: make(chan struct{}, 1)}
+	a.roles = append(a.roles, p)
+	return p
 }
 
 // packets is the role that has a link to each peer while the device works.
@@ -40,11 +39,10 @@ type packets struct {
 	links map[protocol.Word]*link // by address; nil: the device is down
 }
 
-func (p *packets) run(ctx context.Context)           { p.sender.run(ctx) }
+func (p *packets) run(context.Context)               {}
 func (p *packets) describe(*transports.GatewayState) {}
 
 func (p *packets) attach(s *session) {
-	p.sender.attach(s)
 	profile := transports.Profile{Name: p.name, Device: p.name, Rate: int64(s.hello.BitRate), Delay: s.hello.Delay(),
 		Frame: s.hello.MaxPacket, Period: s.hello.Period(), HalfDuplex: s.hello.HalfDuplex, Lowest: fusion.Routine,
 		Clear: p.clear}
@@ -65,11 +63,13 @@ func (p *packets) detach() {
 	for _, l := range old {
 		l.End()
 	}
-	p.sender.detach()
 }
 
 // hear takes a packet. The relay authenticates it, so the address only chooses the key.
-func (p *packets) hear(s *session, m protocol.Message) {
+func (p *packets) hear(s *session, m protocol.Message) bool {
+	if m.Type != protocol.Packet {
+		return false
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	s.reply(m.ID, nil)
@@ -78,6 +78,7 @@ func (p *packets) hear(s *session, m protocol.Message) {
 	} else if p.links != nil {
 		p.health.count("unknown_peer") // no fault: others may share the frequency
 	}
+	return true
 }
 
 // Name implements transports.ThinBearer.
@@ -100,7 +101,7 @@ func (p *packets) unoffered() (list []*link) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for address, l := range p.links {
-		if l.isOver() {
+		if isClosed(l.Done()) {
 			l = newLink(l.peer, l.profile, p.sender)
 			p.links[address] = l
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/fusion/people/owners"
 	"github.com/guantong-net/guantong/fusion/quota"
 	"github.com/guantong-net/guantong/fusion/radio"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -24,68 +26,125 @@ const alarmEvery = time.Minute
 // raiser raises an alert, and returns nil only if it is stored: see escalation.RaiseAndWait.
 type raiser func(context.Context, state.Alert) error
 
-func newRadio(s Settings, c radio.Config, d radio.Deps, raise raiser) (_ *Adapter, err error) {
-	a := newAdapter(s, d.Log)
-	r := &radioRole{transmitter: &transmitter{health: a.health}, settings: s, raise: raise,
-		alarms: quota.NewRate(1/alarmEvery.Seconds(), 1, time.Now)}
-	r.intake = newIntake(s.carriers(), a.health, r.store)
-	if r.channel, err = radio.NewChannel(c, d, r.transmitter); err != nil {
-		return nil, err
-	}
-	r.receiver, a.role = newReceiver(r.channel, a.health), r
-	return a, nil
+// radioRole is the role of a radio system: its talkgroups, and the private calls of its radios.
+type radioRole struct {
+	settings Settings
+	health   *health
+	people   owners.System
+	channels map[protocol.Word]*channel // by talkgroup; empty for the one channel of Settings.Groups
+	calls    *calls
+	intake   *intake
+	raise    raiser
+	alarms   *quota.Rate // by radio
 }
 
-// radioRole is the role of a radio channel. Its transmitter is the channel's radio.Air.
-type radioRole struct {
-	transmitter *transmitter
-	receiver    *receiver
-	settings    Settings
-	channel     *radio.Channel
-	intake      *intake
-	raise       raiser
-	alarms      *quota.Rate // by radio
+// addRadio adds the role. wait is how long speech waits for its frequency; 0: as usual.
+func (a *Adapter) addRadio(d radio.Deps, wait time.Duration, people owners.System, raise raiser) (*radioRole, error) {
+	s := a.settings
+	d.Owner = func(_, number string) string { return people.Name(number) }
+	r := &radioRole{settings: s, health: a.health, people: people, channels: make(map[protocol.Word]*channel),
+		calls: newCalls(s, d, a.health), raise: raise, alarms: quota.NewRate(1/alarmEvery.Seconds(), 1, time.Now)}
+	r.intake = newIntake(people, a.health, r.store)
+	for talkgroup, c := range s.channels() {
+		c.Wait = wait
+		channel, err := newChannel(c, d, a.health, protocol.Message{Talkgroup: talkgroup})
+		if err != nil {
+			return nil, err
+		}
+		r.channels[talkgroup] = channel
+	}
+	a.roles, a.calls = append(a.roles, r), r.calls
+	return r, nil
 }
 
 func (r *radioRole) run(ctx context.Context) {
 	var running sync.WaitGroup
 	defer running.Wait()
-	running.Go(func() { r.intake.run(ctx) })
-	_ = r.channel.Run(ctx) // it returns only when ctx ends
+	for _, c := range r.channels {
+		running.Go(func() { _ = c.Run(ctx) }) // it returns only when ctx ends
+	}
+	r.intake.run(ctx)
+	r.calls.running.Wait()
 }
 
 func (r *radioRole) attach(s *session) {
-	r.transmitter.attach(s)
-	r.receiver.attach(s.hello.SampleRate)
-	r.channel.Up(true)
+	for _, c := range r.channels {
+		c.transmitter.reset(s)
+		c.attach(s)
+	}
+	r.calls.attach(s)
 }
 
 func (r *radioRole) detach() {
-	r.transmitter.detach()
-	r.receiver.detach()
-	r.channel.Up(false)
+	for _, c := range r.channels {
+		c.detach()
+	}
+	r.calls.detach()
 }
 
 func (r *radioRole) describe(s *transports.GatewayState) {
-	s.Channels = []radio.State{r.channel.State()}
+	for _, c := range r.channels {
+		s.Channels = append(s.Channels, c.State())
+	}
+	slices.SortFunc(s.Channels, func(a, b radio.State) int { return cmp.Compare(a.Name, b.Name) })
 }
 
-func (r *radioRole) hear(s *session, m protocol.Message) {
+func (r *radioRole) inCall() bool {
+	var s transports.GatewayState
+	r.describe(&s)
+	return r.calls.count() > 0 || slices.ContainsFunc(s.Channels, radio.State.InCall)
+}
+
+func (r *radioRole) hear(s *session, m protocol.Message) bool {
 	switch m.Type {
 	case protocol.SOS:
 		r.intake.take(s, m)
-		return
-	case protocol.Talk:
-		if call := r.receiver.talk(callOf(m)); m.Emergency {
-			r.alarm(call)
-		}
-	case protocol.Speech:
-		r.receiver.speech(m.Data)
-	case protocol.End:
-		r.receiver.end()
+	case protocol.Dial, protocol.Answer, protocol.Hang:
+		r.alarmIf(m.Emergency, m, callOf(m))
+		s.reply(m.ID, r.calls.hear(s, m))
+	case protocol.Talk, protocol.Speech, protocol.End:
+		s.reply(m.ID, r.hearSpeech(s, m))
+	default:
+		return false
 	}
-	s.reply(m.ID, nil)
+	return true
 }
+
+func (r *radioRole) hearSpeech(s *session, m protocol.Message) error {
+	c := r.channelOf(m)
+	switch {
+	case c == nil:
+		r.alarmIf(m.Emergency, m, callOf(m))
+		return r.refuse(s, m)
+	case m.Type == protocol.Talk:
+		r.alarmIf(m.Emergency, m, c.receiver.talk(callOf(m)))
+	case m.Type == protocol.Speech:
+		c.receiver.speech(m.Data)
+	default:
+		c.receiver.end()
+	}
+	return nil
+}
+
+func (r *radioRole) channelOf(m protocol.Message) *channel {
+	if m.Call != "" {
+		return r.calls.channelOf(m.Call)
+	}
+	return r.channels[m.Talkgroup]
+}
+
+// refuse tells a talker whom no group hears. A system may have talkgroups that aren't ours, so that is no fault.
+func (r *radioRole) refuse(s *session, m protocol.Message) error {
+	if m.Talkgroup == "" && m.Call == "" {
+		r.health.note("bad_line", transports.FaultMisbehaves, "it breaks the protocol: "+m.Type+" needs talkgroup or call")
+	} else if m.Type == protocol.Talk {
+		r.health.count("unknown_talkgroup")
+		s.tell(protocol.Message{Type: protocol.Refused, Talkgroup: m.Talkgroup, Call: m.Call, Why: radio.NoGroup}, refusalRoom)
+	}
+	return errNoChannel
+}
+
+var errNoChannel error = refusal{why: "there is no such talkgroup or call", final: true}
 
 // callOf shows a number that no radio can have as a part of the name.
 func callOf(m protocol.Message) radio.Call {
@@ -94,27 +153,32 @@ func callOf(m protocol.Message) radio.Call {
 	if err != nil {
 		number, m.Name = 0, string(m.From)+" "+m.Name
 	}
-	return radio.Call{Unit: uint32(number), Name: fusion.Shorten(notify.Label(m.Name), maxAlias), Emergency: m.Emergency}
+	group, _ := strconv.ParseUint(string(m.Group), 10, 32) // 0: the group that spoke last
+	return radio.Call{Address: uint32(group), Unit: uint32(number), Name: fusion.Shorten(notify.Label(m.Name), maxAlias),
+		Emergency: m.Emergency}
 }
 
-// alarm raises an alert for an emergency call. It doesn't ask the channel, which would take a call during our own
+// alarmIf raises an alert for an emergency call. It doesn't ask the channel, which would take a call during our own
 // transmission for an echo.
-func (r *radioRole) alarm(call radio.Call) {
+func (r *radioRole) alarmIf(emergency bool, m protocol.Message, call radio.Call) {
 	from := "?"
-	if call.Unit != 0 {
+	if !emergency {
+		return
+	} else if call.Unit != 0 {
 		from = strconv.FormatUint(uint64(call.Unit), 10)
 	}
 	if r.alarms.Allow(from) {
 		// It has no ID, so no session is answered.
-		r.intake.take(nil, protocol.Message{Type: protocol.SOS, From: protocol.Word(from), Text: call.Name})
+		r.intake.take(nil, protocol.Message{Type: protocol.SOS, From: protocol.Word(from), Text: call.Name,
+			Talkgroup: m.Talkgroup})
 	}
 }
 
-// store raises the alert for the unit that carries the radio, or else for the channel's own.
+// store raises the alert for the unit that carries the radio, or else for the adapter's own.
 func (r *radioRole) store(ctx context.Context, m protocol.Message) error {
-	name, unit := r.settings.Name, cmp.Or(r.intake.carriers.of(m.From), r.settings.Handsets.Unit)
+	name, unit := r.settings.Name, cmp.Or(r.people.Unit(string(m.From)), r.settings.Handsets.Unit)
 	// In English: "[gateway] radio N has raised an emergency alarm (number not verified)".
 	text := fmt.Sprintf("【%s】电台 %s 发出紧急告警（号码未鉴权）%s", name, notify.Label(string(m.From)), inbox.Printable(m.Text))
-	return r.raise(ctx, state.Alert{ID: keyOf(m).Derive(name), Unit: unit, Group: r.settings.Groups[0], Text: text,
-		Device: state.RadioDevice(callOf(m).Unit, name), Lat: m.Lat, Lon: m.Lon})
+	return r.raise(ctx, state.Alert{ID: keyOf(m).Derive(name), Unit: unit, Group: r.settings.groupOf(m.Talkgroup),
+		Text: text, Device: state.RadioDevice(callOf(m).Unit, name), Lat: m.Lat, Lon: m.Lon})
 }

@@ -16,7 +16,7 @@ const (
 	frameOctets = 2 * codec.FrameSamples
 	// quietAfter ends a burst whose speech has stopped, or nobody else could talk.
 	quietAfter                    = 2 * time.Second
-	framesPerSecond, framesAtOnce = 100, 250 // twice as fast as anybody talks
+	framesPerSecond, framesAtOnce = 100, 1500 // twice as fast as anybody talks, after what a channel keeps
 	callsPerSecond, callsAtOnce   = 20, 50
 )
 
@@ -36,8 +36,8 @@ type receiver struct {
 	mu        sync.Mutex
 	converter *converter // nil: the device is down
 	call      radio.Call
-	quiet     *time.Timer // nil: nobody talks
-	rest      []byte      // less than a frame
+	inBurst   bool
+	rest      []byte // less than a frame
 }
 
 func newReceiver(l listener, h *health) *receiver {
@@ -62,8 +62,8 @@ func (r *receiver) detach() {
 func (r *receiver) talk(call radio.Call) radio.Call {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if sameTalker := call.Unit == 0 || call.Unit == r.call.Unit; sameTalker && r.quiet != nil {
-		call = radio.Call{Unit: r.call.Unit, Name: cmp.Or(call.Name, r.call.Name),
+	if sameTalker := call.Unit == 0 || call.Unit == r.call.Unit; sameTalker && r.inBurst {
+		call = radio.Call{Address: cmp.Or(call.Address, r.call.Address), Unit: r.call.Unit, Name: cmp.Or(call.Name, r.call.Name),
 			Emergency: call.Emergency || r.call.Emergency}
 	}
 	if r.call.Unit != 0 && call.Unit != r.call.Unit {
@@ -78,10 +78,9 @@ func (r *receiver) talk(call radio.Call) radio.Call {
 func (r *receiver) speech(samples []byte) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.quiet == nil && !r.announce() {
+	if !r.inBurst && !r.announce() {
 		return
 	}
-	r.quiet.Reset(quietAfter)
 	r.rest = append(r.rest, r.converter.convert(samples)...)
 	whole := len(r.rest) - len(r.rest)%frameOctets
 	for at := 0; at < whole; at += frameOctets {
@@ -97,6 +96,13 @@ func (r *receiver) end() {
 	r.call = radio.Call{}
 }
 
+// pause ends a burst whose speech has stopped. Its talker is still known if it goes on.
+func (r *receiver) pause() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.endBurst()
+}
+
 // The remaining methods need r.mu.
 
 // announce reports whether the channel was told of the call.
@@ -109,17 +115,7 @@ func (r *receiver) announce() bool {
 		return false
 	}
 	r.channel.Carrier(r.call)
-	if r.quiet == nil {
-		var timer *time.Timer
-		timer = time.AfterFunc(quietAfter, func() {
-			r.mu.Lock()
-			defer r.mu.Unlock()
-			if r.quiet == timer {
-				r.endBurst()
-			}
-		})
-		r.quiet = timer
-	}
+	r.inBurst = true
 	return true
 }
 
@@ -133,13 +129,12 @@ func (r *receiver) pass(frame []byte) {
 }
 
 func (r *receiver) endBurst() {
-	if r.quiet == nil {
+	if !r.inBurst {
 		return
 	}
 	if len(r.rest) > 0 {
 		r.pass(append(r.rest, make([]byte, frameOctets-len(r.rest))...))
 	}
-	r.quiet.Stop()
-	r.quiet, r.rest = nil, r.rest[:0]
+	r.inBurst, r.rest = false, r.rest[:0]
 	r.channel.Gone()
 }

@@ -17,8 +17,10 @@ import (
 
 // transmitter implements radio.Air and radio.Refuser.
 type transmitter struct {
-	health  *health
-	session atomic.Pointer[session] // nil: the device is down
+	health   *health
+	address  protocol.Message        // the Talkgroup or the Call of its lines
+	silenced atomic.Bool             // its call has ended
+	session  atomic.Pointer[session] // nil: the device is down
 
 	mu   sync.Mutex
 	turn int // each attach and each Key begins one
@@ -28,17 +30,22 @@ type transmitter struct {
 	converter *converter
 }
 
-// attach begins with unkey, since the program before may have died with the transmitter on.
-func (t *transmitter) attach(s *session) {
+// reset begins a session with unkey, since the program before may have died with the transmitter on.
+func (t *transmitter) reset(s *session) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.turn++
-	go t.insist(s, t.turn, askUnkey(s)) // ends with the session at the latest
-	t.session.Store(s)
+	go t.insist(s, t.turn, t.askUnkey(s)) // ends with the session at the latest
 }
 
-func askUnkey(s *session) <-chan error {
-	return s.ask(protocol.Message{Type: protocol.Unkey}, protocol.AnswerWithin)
+func (t *transmitter) line(ofType string) protocol.Message {
+	m := t.address
+	m.Type = ofType
+	return m
+}
+
+func (t *transmitter) askUnkey(s *session) <-chan error {
+	return s.ask(t.line(protocol.Unkey), protocol.AnswerWithin)
 }
 
 // insist repeats a refused unkey until it works, or the turn is over.
@@ -58,25 +65,29 @@ func (t *transmitter) insist(s *session, turn int, answer <-chan error) {
 			t.mu.Unlock()
 			return
 		}
-		answer = askUnkey(s)
+		answer = t.askUnkey(s)
 		t.mu.Unlock()
 	}
 }
 
-func (t *transmitter) detach() { t.session.Store(nil) }
+// silence ends the lines of a private call.
+func (t *transmitter) silence() { t.silenced.Store(true) }
 
 // Key implements radio.Air.
 func (t *transmitter) Key(x radio.Transmission) error {
 	s := t.session.Load()
-	if s == nil {
+	if s == nil || t.silenced.Load() {
 		return radio.ErrNobody
 	}
 	if t.keyed != s {
 		t.keyed = s
+		s.keyed.Add(1)
 		t.converter = newConverter(codec.PCMRate, binary.NativeEndian, s.hello.SampleRate, binary.LittleEndian)
 	}
-	m := protocol.Message{Type: protocol.Key, Name: x.Name, Group: protocol.Word(x.Route.Group.String()),
-		Precedence: x.Precedence.String(), Emergency: x.Emergency}
+	m := t.line(protocol.Key)
+	if m.Name, m.Precedence, m.Emergency = x.Name, x.Precedence.String(), x.Emergency; m.Call == "" {
+		m.Group = protocol.Word(x.Route.Group.String())
+	}
 	if x.Talker != 0 {
 		m.From = protocol.Word(x.Talker.String())
 	}
@@ -85,7 +96,7 @@ func (t *transmitter) Key(x radio.Transmission) error {
 	answer := s.ask(m, protocol.AnswerWithin)
 	t.mu.Unlock()
 	err := awaitKey(answer)
-	if !errors.Is(err, errUnanswered) {
+	if !errors.Is(err, errUnanswered) && !t.silenced.Load() {
 		t.health.sent(transports.FaultTransmitter, "key the transmitter", err)
 	}
 	return err
@@ -103,8 +114,10 @@ func awaitKey(answer <-chan error) error {
 
 // Send implements radio.Air.
 func (t *transmitter) Send(payload []byte) {
-	if t.keyed != nil {
-		t.keyed.tell(protocol.Message{Type: protocol.Speech, Data: t.converter.convert(payload)}, speechRoom)
+	if s := t.keyed; s != nil && !t.silenced.Load() {
+		m := t.line(protocol.Speech)
+		m.Data = t.converter.convert(payload)
+		s.tell(m, min(speechRoom*max(1, int(s.keyed.Load())), refusalRoom))
 	}
 }
 
@@ -114,9 +127,12 @@ func (t *transmitter) Unkey() {
 	if t.keyed = nil; s == nil {
 		return
 	}
-	answer, answered := askUnkey(s), make(chan error, 1)
+	if s.keyed.Add(-1); t.silenced.Load() {
+		return
+	}
+	answer, answered := t.askUnkey(s), make(chan error, 1)
 	go func() { // the answer may take longer than the channel waits
-		if r, refused := errors.AsType[refusal](<-answer); refused {
+		if r, refused := errors.AsType[refusal](<-answer); refused && t.address.Call == "" { // a call may have just ended
 			s.fail(fmt.Errorf("the program can't switch the transmitter off: %w", r))
 		}
 		close(answered)
@@ -127,6 +143,8 @@ func (t *transmitter) Unkey() {
 // Refuse implements radio.Refuser.
 func (t *transmitter) Refuse(why string) {
 	if s := t.session.Load(); s != nil {
-		s.tell(protocol.Message{Type: protocol.Refused, Why: why}, refusalRoom)
+		m := t.line(protocol.Refused)
+		m.Why = why
+		s.tell(m, refusalRoom)
 	}
 }

@@ -69,8 +69,8 @@ func answerRequests(f *fake, m protocol.Message) {
 func (g *talkGroup) join(t *testing.T, name, rate string, script func(*fake, protocol.Message)) (*Adapter, *fakes) {
 	s := Settings{Name: name, Role: protocol.Radio, Command: []string{"fake"}, Groups: []fusion.Number{group},
 		Handsets: handset.Config{Unit: 10800, People: []handset.Person{{Number: "7012345", Unit: 10821}}}}
-	a, err := newRadio(s, s.channel(), g.deps, g.raise)
-	if err != nil {
+	a := newAdapter(s, quiet())
+	if _, err := a.addRadio(g.deps, 0, s.Handsets.Owners(nil), g.raise); err != nil {
 		t.Fatal(err)
 	}
 	runs := runFakes(t, a, `"role":"radio","sample_rate":`+rate, script)
@@ -217,7 +217,7 @@ func TestAnEndlessBurstIsStuckUntilItsSpeechStops(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		a, runs := newTalkGroup(t).join(t, "PDT", "8000", answerRequests)
 		for range 62 {
-			runs.latest().say(`{"type":"speech","data":"0000"}`)
+			runs.latest().say(`{"type":"speech","data":"%s"}`, strings.Repeat("0000", 160))
 			time.Sleep(time.Second)
 		}
 		for _, stuck := range []bool{true, false} {

@@ -16,7 +16,7 @@ const (
 	maxQueuedLines = 1024
 	anyRoom        = maxQueuedLines
 	refusalRoom    = maxQueuedLines / 2 // the refusals of a flood leave room for pings and for the answer to an SOS
-	speechRoom     = 25                 // later speech is of no use
+	speechRoom     = 25                 // for each channel that transmits; later speech is of no use
 )
 
 // errUnanswered means that the program has gone, and may or may not have done what it was asked.
@@ -89,6 +89,14 @@ func (s *session) ask(m protocol.Message, within time.Duration) <-chan error {
 	result := s.requests.add(m.ID, within, func() {
 		s.fail(fmt.Errorf("the program hangs: it hasn't answered a line of the type %s within %v", m.Type, within))
 	})
+	s.tell(m, anyRoom)
+	return result
+}
+
+// askRadio sends a request that a radio answers. One that is switched off doesn't, so that is no fault of the program.
+func (s *session) askRadio(m protocol.Message) <-chan error {
+	m.ID = newID()
+	result := s.requests.add(m.ID, protocol.SendWithin, func() { s.requests.answer(m.ID, errRadioSilent) })
 	s.tell(m, anyRoom)
 	return result
 }

@@ -15,6 +15,8 @@ import (
 
 const (
 	maxOutgoing = 3 * maxHandsets // an inbox offers a handset two texts at a time
+	// textsToRadios is how many texts a radio system gets at once, so that a silent radio holds up no other.
+	textsToRadios = 16
 	// suspectPause holds back a text that two programs have died with, so that it can't block all others.
 	suspectPause = 3 * maxPause
 )
@@ -35,23 +37,34 @@ type outgoing struct {
 	// outlasts says that the next program gets it under the same ID, if this one dies with it.
 	outlasts bool
 	done     func(error)
+	retry    bool // its addressee has failed before, so it goes after the others of its level
+	// mayBeOff reports whether a refusal is no fault of the gateway. It may be nil.
+	mayBeOff func() bool
 
 	unanswered int // programs that have died with it
 	notBefore  time.Time
 }
 
-// sender gives the program one packet or text at a time, the most urgent first, and keeps the device's period.
+// sender gives the program its packets and texts, the most urgent first, and keeps the device's period.
 type sender struct {
 	health *health
+	atOnce int // each to another addressee
 	wake   chan struct{}
 
 	mu      sync.Mutex
 	session *session // nil: the device is down
 	waiting []*outgoing
+	sending map[protocol.Word]bool // by addressee
 	nextAt  time.Time
 }
 
-func newSender(h *health) *sender { return &sender{health: h, wake: make(chan struct{}, 1)} }
+func newSender(s Settings, h *health) *sender {
+	q := &sender{health: h, atOnce: 1, wake: make(chan struct{}, 1), sending: make(map[protocol.Word]bool)}
+	if s.has(protocol.Radio) && !s.has(protocol.Packets) {
+		q.atOnce = textsToRadios
+	}
+	return q
+}
 
 func (q *sender) isUp() bool {
 	q.mu.Lock()
@@ -113,15 +126,22 @@ func (q *sender) giveBack(match func(*outgoing) bool, why func(*outgoing) error)
 	}
 }
 
+func (q *sender) giveBackAll() {
+	q.giveBack(func(*outgoing) bool { return true }, func(*outgoing) error { return errDown })
+}
+
 func (q *sender) run(ctx context.Context) {
-	defer q.giveBack(func(*outgoing) bool { return true }, func(*outgoing) error { return errDown })
+	defer q.giveBackAll()
+	var sending sync.WaitGroup
+	defer sending.Wait()
 	for ctx.Err() == nil {
 		now := time.Now()
 		isExpired := func(x *outgoing) bool { return !x.expires.IsZero() && now.After(x.expires) }
 		q.giveBack(isExpired, func(*outgoing) error { return errExpired })
 		x, s, wait := q.next(now)
 		if x != nil {
-			q.send(s, x)
+			answer := s.ask(x.message, protocol.SendWithin)
+			sending.Go(func() { q.finish(x, <-answer) })
 			continue
 		}
 		select {
@@ -142,25 +162,40 @@ func (q *sender) next(now time.Time) (_ *outgoing, _ *session, wait time.Duratio
 	}
 	best := -1
 	for i, x := range q.waiting {
-		if !now.Before(x.notBefore) && (best < 0 || x.level.Above(q.waiting[best].level)) {
+		if !now.Before(x.notBefore) && !q.sending[x.message.To] && (best < 0 || x.goesBefore(q.waiting[best])) {
 			best = i
 		}
 	}
-	if best < 0 || q.session == nil || q.session.ctx.Err() != nil {
+	if best < 0 || len(q.sending) == q.atOnce || q.session == nil || q.session.ctx.Err() != nil {
 		return nil, nil, lookEvery
 	}
 	x := q.waiting[best]
 	q.waiting, q.nextAt = slices.Delete(q.waiting, best, best+1), now.Add(q.session.hello.Period())
+	q.sending[x.message.To] = true
 	return x, q.session, 0
 }
 
-func (q *sender) send(s *session, x *outgoing) {
-	err := <-s.ask(x.message, protocol.SendWithin)
-	if !errors.Is(err, errUnanswered) {
-		q.health.sent(transports.FaultNotSent, "send to "+string(x.message.To), err)
-	} else if x.outlasts {
+func (x *outgoing) goesBefore(earlier *outgoing) bool {
+	return x.level.Above(earlier.level) || (x.level == earlier.level && earlier.retry && !x.retry)
+}
+
+// finish takes the program's answer.
+func (q *sender) finish(x *outgoing, err error) {
+	defer func() {
+		q.mu.Lock()
+		defer q.mu.Unlock()
+		delete(q.sending, x.message.To)
+		jobs.Poke(q.wake)
+	}()
+	switch unanswered := errors.Is(err, errUnanswered); {
+	case unanswered && x.outlasts:
 		q.putBack(x)
 		return
+	case unanswered:
+	case err != nil && x.mayBeOff != nil && x.mayBeOff():
+		q.health.count("out_of_reach")
+	default:
+		q.health.sent(transports.FaultNotSent, "send to "+string(x.message.To), err)
 	}
 	x.done(err)
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/time/rate"
@@ -25,8 +26,11 @@ var errEnded = errors.New("the program has ended")
 
 // session is one run of an adapter's program.
 type session struct {
-	roleName protocol.Role
+	start    protocol.Message
 	role     role
+	sender   *sender
+	pace     pace
+	keyed    atomic.Int32 // channels that transmit
 	health   *health
 	ctx      context.Context
 	fail     context.CancelCauseFunc // ends the session
@@ -42,8 +46,9 @@ type session struct {
 	ups      *rate.Limiter
 }
 
-func newSession(ctx context.Context, name protocol.Role, r role, h *health) *session {
-	s := &session{roleName: name, role: r, health: h, out: make(chan []byte, maxQueuedLines),
+func (a *Adapter) newSession(ctx context.Context) *session {
+	s := &session{start: a.settings.start(), role: a.roles, sender: a.sender, health: a.health,
+		pace: newPace(a.health, len(a.settings.Talkgroups)), out: make(chan []byte, maxQueuedLines),
 		spare: make(chan []byte, speechRoom), greeted: make(chan struct{}),
 		ups: rate.NewLimiter(upsPerSecond, upsAtOnce)}
 	s.ctx, s.fail = context.WithCancelCause(ctx)
@@ -51,9 +56,9 @@ func newSession(ctx context.Context, name protocol.Role, r role, h *health) *ses
 }
 
 // supervise greets the program and pings it. It returns why the session has ended.
-func (s *session) supervise(name string) error {
+func (s *session) supervise() error {
 	defer s.setAttached(false, func() {})
-	s.tell(protocol.Message{Type: protocol.Start, Version: protocol.Version, Role: s.roleName, Name: name}, anyRoom)
+	s.tell(s.start, anyRoom)
 	select {
 	case <-s.greeted:
 	case <-s.ctx.Done():
@@ -71,8 +76,8 @@ func (s *session) supervise(name string) error {
 func (s *session) read(r io.Reader) {
 	defer s.requests.abandon()
 	defer s.fail(errEnded)
-	parser := protocol.Parser{Role: s.roleName}
-	for line := range protocol.Lines(r, newPace(s.health).wait) {
+	parser := protocol.NewParser(s.start.Role)
+	for line := range protocol.Lines(r, s.pace.wait) {
 		m, usable, flaw := parser.Parse(line)
 		if flaw != nil {
 			s.health.nonsense(flaw, line)
@@ -92,31 +97,22 @@ func (s *session) read(r io.Reader) {
 
 func (s *session) handle(m protocol.Message, line []byte) {
 	switch {
-	case m.Type == protocol.Hello && !s.isGreeted():
+	case m.Type == protocol.Hello && !isClosed(s.greeted):
 		s.hello = m
 		close(s.greeted)
-		s.setAttached(true, func() { s.health.greeted(m.Device) })
+		s.setAttached(true, func() { s.health.greeted(m.Device, m.Can) })
 	case m.Type == protocol.Hello:
 		s.health.nonsense(errors.New("hello comes only once"), line)
 	case m.Type == protocol.OK:
 		s.requests.answer(m.ID, nil)
 	case m.Type == protocol.Error:
 		s.requests.answer(m.ID, refusal{why: input.Excerpt(m.Why), final: m.Final})
-	case !s.isGreeted() && m.Type != protocol.SOS:
+	case !isClosed(s.greeted) && m.Type != protocol.SOS:
 		s.health.nonsense(errors.New("the first line must be hello"), line)
 	case m.Type == protocol.Status:
 		s.setAttached(*m.Up, func() { s.health.reported(m) })
 	default:
 		s.role.hear(s, m)
-	}
-}
-
-func (s *session) isGreeted() bool {
-	select {
-	case <-s.greeted:
-		return true
-	default:
-		return false
 	}
 }
 
@@ -134,9 +130,11 @@ func (s *session) setAttached(works bool, note func()) {
 	}
 	switch {
 	case works && !s.attached:
+		s.sender.attach(s)
 		s.role.attach(s)
 	case !works && s.attached:
 		s.role.detach()
+		s.sender.detach()
 	}
 	s.attached = works
 }

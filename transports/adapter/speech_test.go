@@ -30,12 +30,13 @@ func (c lineCounter) Write(line []byte) (int, error) {
 }
 
 func TestSpeechAllocatesNothingForAPacket(t *testing.T) {
-	h, heard := newHealth(quiet()), &frameCounter{}
-	role := &radioRole{receiver: newReceiver(heard, h)}
-	role.receiver.frames.SetLimit(rate.Inf)
-	role.receiver.attach(8000)
-	defer role.receiver.detach()
-	s := newSession(t.Context(), protocol.Radio, role, h)
+	a, heard := newAdapter(Settings{Role: protocol.Radio}, quiet()), &frameCounter{}
+	receiver := newReceiver(heard, a.health)
+	receiver.frames.SetLimit(rate.Inf)
+	receiver.attach(8000)
+	defer receiver.detach()
+	a.roles = roles{&radioRole{channels: map[protocol.Word]*channel{"": {receiver: receiver}}}}
+	s := a.newSession(t.Context())
 	close(s.greeted)
 
 	in, program := io.Pipe()

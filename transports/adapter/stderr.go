@@ -17,7 +17,7 @@ const (
 
 // logErrors copies the program's standard error to the log, but not so much of it that the disk fills.
 func (a *Adapter) logErrors(r io.Reader) {
-	for line := range protocol.Lines(r, newPace(a.health).wait) {
+	for line := range protocol.Lines(r, newPace(a.health, 0).wait) {
 		if !a.logLines.Allow() {
 			a.health.count("log_line_left_out")
 			continue

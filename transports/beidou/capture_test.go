@@ -20,7 +20,7 @@ func replayed(t *testing.T, file replay.Recording) (desk []string, captured repl
 	host, device := net.Pipe()
 	go file.Serve(device)
 	terminal := beidou.New(beidou.Config{
-		Cards: beidou.NewCards("", boot(time.Now()), time.Now), Handsets: []beidou.Number{4207733},
+		Cards: beidou.NewCards("", boot(time.Now()), time.Now), IsHandset: func(n beidou.Number) bool { return n == 4207733 },
 		Profiles: map[beidou.Number]beidou.Profile{4207733: beidou.Plain}, // it must not affect reading
 		Open:     func(context.Context) (io.ReadWriteCloser, error) { return host, nil },
 		Words:    func(_ beidou.Number, text string) { desk = append(desk, text) },

@@ -29,7 +29,7 @@ type foreign struct {
 }
 
 // foreignOf reads an emergency of any card, or another sentence that names one of the handsets.
-func foreignOf(s Sentence, handsets []Number) (x foreign, ok bool) {
+func foreignOf(s Sentence, isHandset func(Number) bool) (x foreign, ok bool) {
 	if strings.HasPrefix(s.Name, "CC") || slices.Contains(automaticSentences, s.Name) { // CC: an echo of our own
 		return x, false
 	}
@@ -37,7 +37,7 @@ func foreignOf(s Sentence, handsets []Number) (x foreign, ok bool) {
 		x.from, _ = s.card(0) // a call for help counts without its sender too
 	}
 	for i := 0; i < len(s.Fields) && x.from == 0; i++ {
-		if card, err := s.card(i); err == nil && slices.Contains(handsets, card) {
+		if card, err := s.card(i); err == nil && isHandset(card) {
 			x.from = card
 		}
 	}

@@ -21,7 +21,7 @@ func hear(t *testing.T, lines ...string) string {
 		io.Reader
 		io.WriteCloser
 	}{Reader: bytes.NewReader(wire)}}
-	s.Terminal = New(Config{Handsets: []Number{4207733},
+	s.Terminal = New(Config{IsHandset: func(n Number) bool { return n == 4207733 },
 		Words:   func(from Number, text string) { got = append(got, fmt.Sprint(from, " ", text)) },
 		Located: func(r Report, _ time.Time) { got = append(got, fmt.Sprintf("at %.2f %.2f", r.Lat, r.Lon)) },
 		Help: func(from Number, text string, lat, _ *float64) {
@@ -98,7 +98,7 @@ func TestARepeatedUnknownSentenceIsPassedOnOnce(t *testing.T) {
 func FuzzForeign(f *testing.F) {
 	f.Add([]byte("\x13,1,28.4,N,119.5,E,B1BBC0A7,00000000"))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		x, _ := foreignOf(Sentence{Name: emergencySentence, Fields: bytes.Split(data, []byte(","))}, nil)
+		x, _ := foreignOf(Sentence{Name: emergencySentence, Fields: bytes.Split(data, []byte(","))}, func(Number) bool { return false })
 		if c := contentOf(data); !x.isSOS || (c.text == "" && !c.isSOS) {
 			t.Errorf("%x is lost", data)
 		}

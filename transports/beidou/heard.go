@@ -105,7 +105,7 @@ func (s *session) handleMessage(now time.Time, m Received) {
 	switch l := s.links[m.From]; {
 	case m.Coding == Code && l != nil: // the binary coding of packets
 		l.hear(m.Payload)
-	case slices.Contains(s.cfg.Handsets, m.From) && (m.Coding != Code || !isPeer):
+	case s.cfg.IsHandset(m.From) && (m.Coding != Code || !isPeer):
 		s.passOn(now, m.From, s.readHandset(m))
 	case m.Coding != Code:
 		s.passOn(now, m.From, content{text: m.Text()})

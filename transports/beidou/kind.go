@@ -1,6 +1,7 @@
 package beidou
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -11,6 +12,9 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/duty/problem"
 	"github.com/guantong-net/guantong/fusion/notify/handset"
+	"github.com/guantong-net/guantong/fusion/people/owners"
+	"github.com/guantong-net/guantong/fusion/radio/fleet"
+	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/kind"
 	"github.com/guantong-net/guantong/transports/serial"
@@ -39,7 +43,11 @@ func describeAll(list []Settings, n kind.Node) ([]kind.Device, error) {
 	cards := make(map[Number]fusion.Site)
 	return kind.Each(list, n, func(s Settings, n kind.Node) (kind.Device, error) {
 		s.Handsets.Name, s.Handsets.By, s.Handsets.Via = s.Name, "北斗", Name
-		d := kind.Device{Name: s.Name, Open: s.open, Texts: true, Handsets: s.Handsets, Codec2: true, TellsTime: true}
+		if s.Handsets.Systems = []string{s.Name}; s.Name == list[0].Name { // a second terminal would send all again
+			s.Handsets.Systems = append(s.Handsets.Systems, state.BeidouSystem)
+		}
+		d := kind.Device{Name: s.Name, Settings: s, Open: s.open, Texts: true, Handsets: s.Handsets, Codec2: true,
+			TellsTime: true}
 		for _, p := range s.Peers {
 			d.Neighbours = append(d.Neighbours, kind.Neighbour{Site: p.site(), Address: p.Card.String()})
 		}
@@ -53,15 +61,23 @@ func describeAll(list []Settings, n kind.Node) ([]kind.Device, error) {
 
 func (s Settings) open(h kind.Host) (kind.Parts, error) {
 	var t *Terminal // set below: the terminal and its handsets refer to each other
-	desk := h.Desk(s.Handsets, func() handset.Texter { return t.Texter(nil) })
+	desk := h.Desk(s.Handsets, func() handset.Texter { return t.Texter(owners.System{}) })
 	c := s.Config()
 	c.Cards, c.Time, c.Log = h.Shared.(*Cards), h.Time, h.Log
+	c.IsHandset = func(card Number) bool { return desk.People().Unit(card.String()) != 0 } // also by the address book
+	names := s.Handsets.Systems
+	roll := h.Fleet.NewRoll(fleet.System{Name: s.Name, Owners: desk.People(), Prefix: names[len(names)-1]})
+	heard := func(card Number) string {
+		roll.Heard(card.String())
+		return card.String()
+	}
 	// The terminal stores no texts, so Later queues each one until the record has it.
-	c.Words = func(from Number, text string) { desk.Later(from.String(), text) }
-	c.Located = func(r Report, at time.Time) { desk.Located(r.Card.String(), r.Lat, r.Lon, r.Accuracy, at) }
-	c.Help = func(from Number, text string, lat, lon *float64) { desk.CallForHelp(from.String(), text, lat, lon) }
+	c.Words = func(from Number, text string) { desk.Later(heard(from), text) }
+	c.Located = func(r Report, at time.Time) { desk.Located(heard(r.Card), r.Lat, r.Lon, r.Accuracy, at) }
+	c.Help = func(from Number, text string, lat, lon *float64) { desk.CallForHelp(heard(from), text, lat, lon) }
 	t = New(c)
-	parts := kind.Parts{Gateways: []transports.Gateway{t}, Texter: t.Texter(s.Handsets.People), Desk: desk}
+	parts := kind.Parts{Gateways: []transports.Gateway{t}, Texter: t.Texter(desk.People()), Desk: desk,
+		Jobs: []func(context.Context){roll.Run}}
 	if len(c.Peers) > 0 {
 		parts.Thin = t.Bearer()
 	}

@@ -43,7 +43,11 @@ func (t *Terminal) readHandset(m Received) content {
 
 // envelopeFor returns the envelope of texts to a card, or nil if they have none. The caller holds mu.
 func (t *Terminal) envelopeFor(card Number) *envelope {
-	if list := profiles[cmp.Or(t.cfg.Profiles[card], t.lastProfile[card])]; len(list) > 0 {
+	profile := t.cfg.Profiles[card]
+	if t.cfg.IsHandset(card) {
+		profile = cmp.Or(profile, t.cfg.Profile)
+	}
+	if list := profiles[cmp.Or(profile, t.lastProfile[card])]; len(list) > 0 {
 		return &list[0]
 	}
 	return nil

@@ -138,7 +138,7 @@ func TestUnknownEnvelopesAndCodingsAreRefused(t *testing.T) {
 	for yaml, want := range map[string]string{
 		"envelope: other":               `"other" is not one of ["plain" "tdwt"]`,
 		`envelopes: {"4207733": other}`: `"other" is not one of`,
-		`envelopes: {"555": tdwt}`:      `"555" is not among the handsets`,
+		`envelopes: {"5x5": tdwt}`:      `"5x5" is not the number of a card`,
 		"coding: utf8":                  "is not mixed, chinese or code",
 	} {
 		if _, err := settingsOf(yaml); err == nil || !strings.Contains(err.Error(), want) {

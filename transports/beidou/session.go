@@ -53,7 +53,7 @@ func (s *session) read(ctx context.Context) error {
 				splitter.Bad++
 			}
 			if report == nil {
-				if unknown, ok := foreignOf(x, s.cfg.Handsets); ok {
+				if unknown, ok := foreignOf(x, s.cfg.IsHandset); ok {
 					report = unknown
 				} else if decodeErr != nil {
 					return

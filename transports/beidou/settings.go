@@ -70,8 +70,8 @@ func (s Settings) checkEnvelopes() (err error) {
 		}
 	}
 	for _, number := range slices.Sorted(maps.Keys(s.Envelopes)) {
-		if !slices.ContainsFunc(s.Handsets.People, func(p handset.Person) bool { return p.Number == number }) {
-			err = errors.Join(err, fmt.Errorf("envelopes: %q is not among the handsets, as it is written there", number))
+		if _, notACard := strconv.ParseUint(number, 10, 32); notACard != nil {
+			err = errors.Join(err, fmt.Errorf("envelopes: %q is not the number of a card", number))
 		}
 	}
 	return err
@@ -84,12 +84,13 @@ func (s Settings) Config() Config {
 	for _, p := range s.Peers {
 		c.Peers = append(c.Peers, Peer{Site: p.site(), Card: p.Card, Subordinate: p.Subordinate})
 	}
-	for _, p := range s.Handsets.People {
-		if card, err := strconv.ParseUint(p.Number, 10, 32); err == nil {
-			c.Handsets = append(c.Handsets, Number(card))
-			c.Profiles[Number(card)] = cmp.Or(s.Envelopes[p.Number], s.Envelope)
+	for number, profile := range s.Envelopes {
+		if card, err := strconv.ParseUint(number, 10, 32); err == nil {
+			c.Profiles[Number(card)] = profile
 		}
 	}
-	c.Broadcast, c.Clear = s.Broadcast, s.Unencrypted
+	listed := s.Handsets.Owners(nil)
+	c.IsHandset = func(card Number) bool { return listed.Unit(card.String()) != 0 }
+	c.Profile, c.Broadcast, c.Clear = s.Envelope, s.Broadcast, s.Unencrypted
 	return c
 }

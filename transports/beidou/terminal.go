@@ -35,10 +35,11 @@ type Config struct {
 	Broadcast Number
 	// Clear says that the station's licence forbids encryption.
 	Clear bool
-	// Handsets are the cards of known people. All that they send is passed on, in whatever coding or
-	// sentence.
-	Handsets []Number
-	// Profiles chooses the envelope of our texts to a handset.
+	// IsHandset finds the cards of known people. All that they send is passed on, in whatever coding or
+	// sentence. It may be nil.
+	IsHandset func(Number) bool
+	// Profile chooses the envelope of our texts to handsets, unless Profiles has another for one.
+	Profile  Profile
 	Profiles map[Number]Profile
 	// Help is called for each call for help, whose text may be empty and whose place may be nil. It must not
 	// block. If it is nil, Words is called instead.
@@ -116,6 +117,9 @@ type Terminal struct {
 func New(cfg Config) *Terminal {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
+	}
+	if cfg.IsHandset == nil {
+		cfg.IsHandset = func(Number) bool { return false }
 	}
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
 	return &Terminal{cfg: cfg, log: cfg.Log.With("terminal", cfg.Name), poke: make(chan struct{}, 1),

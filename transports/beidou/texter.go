@@ -6,6 +6,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify/handset"
+	"github.com/guantong-net/guantong/fusion/people/owners"
 )
 
 // warningCharacters limits a warning to two messages of a common card, which sends one message a minute.
@@ -21,7 +22,7 @@ func (t *Terminal) Offer(x handset.Text) (cancel func(), err error) {
 }
 
 // Texter returns a handset.Texter that sends warnings to these people through the terminal.
-func (t *Terminal) Texter(people []handset.Person) handset.Texter {
+func (t *Terminal) Texter(people owners.System) handset.Texter {
 	up := func() bool { return t.Status().Condition == Ready }
-	return handset.Texter{Gateway: t.Name(), People: people, Characters: warningCharacters, Up: up, Offer: t.Offer}
+	return handset.Texter{Gateway: t.Name(), Owners: people, Characters: warningCharacters, Up: up, Offer: t.Offer}
 }

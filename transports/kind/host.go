@@ -11,7 +11,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/nodes/gossip"
 	"github.com/guantong-net/guantong/fusion/nodes/pki"
 	"github.com/guantong-net/guantong/fusion/notify/handset"
+	"github.com/guantong-net/guantong/fusion/people/owners"
 	"github.com/guantong-net/guantong/fusion/radio"
+	"github.com/guantong-net/guantong/fusion/radio/fleet"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/storage/sealed"
 	"github.com/guantong-net/guantong/fusion/switchboard"
@@ -28,6 +30,10 @@ type Host struct {
 
 	// Radio makes a radio.Channel a part of talk groups.
 	Radio radio.Deps
+	// Owners has the radios and handsets of the address book.
+	Owners *owners.Book
+	// Fleet shows dispatchers the single radios of a system.
+	Fleet *fleet.Fleet
 	// Lines keeps standing SIP calls up. It is nil at a field terminal.
 	Lines transports.Lines
 	// Desk connects the handsets behind a gateway to their inboxes: texts both ways, places and calls for help.

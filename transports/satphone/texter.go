@@ -10,7 +10,9 @@ const warningCharacters = 335
 func (p *Phone) Texter(people []handset.Person, mobiles bool) handset.Texter {
 	return handset.Texter{
 		Gateway: p.cfg.Name, People: people, Mobiles: mobiles, Characters: warningCharacters,
-		Up:    func() bool { return p.Status().Condition == Ready },
-		Offer: func(t handset.Text) (func(), error) { return p.Offer(Message(t)) },
+		Up: func() bool { return p.Status().Condition == Ready },
+		Offer: func(t handset.Text) (func(), error) {
+			return p.Offer(Message{To: t.To, Text: t.Text, Level: t.Level, Expires: t.Expires, Done: t.Done, Delivered: t.Delivered})
+		},
 	}
 }

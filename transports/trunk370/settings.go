@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/people/owners"
 	"github.com/guantong-net/guantong/fusion/radio"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/serial"
@@ -175,10 +176,9 @@ func (s SystemSettings) Config(c Settings) Config {
 }
 
 // Carried returns the units that the configuration names for radios.
-func (s SystemSettings) Carried() map[uint32]fusion.Number {
-	out := make(map[uint32]fusion.Number, len(s.Units))
+func (s SystemSettings) Carried() (out []owners.Handset) {
 	for _, u := range s.Units {
-		out[u.Radio] = u.Unit
+		out = append(out, owners.Handset{Number: fmt.Sprint(u.Radio), Unit: u.Unit})
 	}
 	return out
 }

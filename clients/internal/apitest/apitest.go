@@ -30,6 +30,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/partner"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/people/presence"
+	"github.com/guantong-net/guantong/fusion/radio/fleet"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/command"
@@ -221,11 +222,12 @@ type Options struct {
 	Others     api.Others     // reaches the site's other nodes; may be nil
 	Player     api.Player
 	Journal    api.Journal
-	Desk       api.Desk    // nil: there are no calls
-	Texters    api.Texters // may be nil
-	Ringing    api.Ringing // may be nil
-	Away       func() bool // whether clients should move to another node; nil: never
-	Origins    []string    // further addresses at which pages are opened
+	Desk       api.Desk     // nil: there are no calls
+	Texters    api.Texters  // may be nil
+	Fleet      *fleet.Fleet // may be nil
+	Ringing    api.Ringing  // may be nil
+	Away       func() bool  // whether clients should move to another node; nil: never
+	Origins    []string     // further addresses at which pages are opened
 
 	Thin ThinLinks
 
@@ -318,7 +320,7 @@ func New(t testing.TB, opt Options) *House {
 		Partners: h.partners, PartnerLinks: h.partnerLinks, Help: h.Help.Gate,
 		Record: h.Record, Refusals: h.Record.Refusals, Talks: h.Talks, Media: opt.Media, Video: h.Video, Pictures: opt.Pictures,
 		Recordings: opt.Recordings, Others: opt.Others, Player: opt.Player, Journal: opt.Journal, Desk: opt.Desk,
-		Texters: opt.Texters, Ringing: opt.Ringing, Away: opt.Away, Warnings: opt.Warnings, Current: opt.Current,
+		Texters: opt.Texters, Fleet: opt.Fleet, Ringing: opt.Ringing, Away: opt.Away, Warnings: opt.Warnings, Current: opt.Current,
 		WatchLocations: opt.WatchLocations,
 		Origins:        func() []string { return opt.Origins },
 		Console:        opt.Console, Files: h.Files, Maps: h.openMaps(opt, log), Hasher: hasher, Sessions: h.Sessions,

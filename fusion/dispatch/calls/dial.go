@@ -46,7 +46,7 @@ func (d *Dialling) MayPlace(by *dispatch.Actor, p Placing) error {
 	switch {
 	case (p.To == 0) == (p.Digits == ""): // neither or both
 		return fusion.E(fusion.BadRequest, "bad_call", "a call goes to a number or to digits")
-	case len(p.Digits) > 32:
+	case len(p.Digits) > 32 && state.Radio(p.Digits).Check() != nil:
 		return fusion.E(fusion.BadRequest, "bad_call", "at most 32 digits are dialled")
 	}
 	if p.Digits != "" && d.Emergency().Emergency(p.Digits) == "" { // anybody may dial an emergency number

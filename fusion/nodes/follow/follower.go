@@ -5,11 +5,13 @@ import (
 	"errors"
 	"log/slog"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify/order"
 	"github.com/guantong-net/guantong/fusion/people/directory"
+	"github.com/guantong-net/guantong/fusion/people/owners"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/fusion/talk"
@@ -36,6 +38,10 @@ type Follower struct {
 	Shown     func() // called when the cameras that a conference shows to other sites may have changed
 	Log       *slog.Logger
 
+	// Owners may be nil. Reowned is called when it has changed.
+	Owners  *owners.Book
+	Reowned func()
+
 	// Recheck shuts out a unit's telephones if their account is gone or has a new password. Unit 0 stands for all.
 	// It may be nil.
 	Recheck func(unit fusion.Number)
@@ -50,6 +56,12 @@ func (s *Follower) Run(ctx context.Context) error {
 func (s *Follower) loadCurrent() error {
 	if err := s.Directory.Refresh(); err != nil {
 		return err
+	}
+	if s.Owners != nil {
+		if err := s.Owners.Load(); err != nil {
+			return err
+		}
+		s.Reowned()
 	}
 	if err := LoadConferences(s.Record, s.House); err != nil {
 		return err
@@ -79,7 +91,10 @@ func (s *Follower) applyEvent(e state.Event) {
 		}
 	case "patch":
 		s.followPatch(e)
+	case "contact":
+		s.followOwner(e)
 	case "unit":
+		s.followOwner(e)
 		u, _ := e.Data.(state.Unit)
 		if n, err := fusion.ParseAddress(e.Key, s.Site); err == nil && (u.Revoked || e.Gone) {
 			s.Board.Revoke(n, 0) // 0 and the zero Talk stand for all conversations
@@ -108,6 +123,18 @@ func (s *Follower) applyEvent(e state.Event) {
 		if a, ok := e.Data.(state.Alert); ok {
 			s.followAlert(a)
 		}
+	}
+}
+
+func (s *Follower) followOwner(e state.Event) {
+	unit, err := strconv.ParseUint(e.Key, 10, 32)
+	if err != nil || s.Owners == nil {
+		return
+	}
+	if concerned, err := s.Owners.Follow(fusion.Number(unit), e.Data); err != nil {
+		s.Log.Error("a radio's owner not read", "unit", e.Key, "error", err)
+	} else if concerned {
+		s.Reowned()
 	}
 }
 

@@ -55,6 +55,7 @@ var (
 		state.LineTaken: "振铃时让出了线路",
 		"call_failed":   "线路没有接通", "undeliverable": "运营商无法送达", "sms_rate": "短信网关忙",
 		"sms_later": "短信网关忙", "sms_refused": "短信网关拒收", "sms_expired": "排队太久", "no_credit": "余额不足",
+		"out_of_reach":     "电台已关机或不在覆盖范围，稍后重发",
 		"sms_number_limit": "该号码短时间内收信过多，稍后重发",
 		"text_not_sent":    "设备没能及时发出", "text_uncertain": "不确定是否已发出", "not_in_exercise": "该通道不参加演练",
 		"order_followed": "其后下达了撤离令，不再播报解除",

@@ -14,6 +14,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/people/owners"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
@@ -26,7 +27,11 @@ type Config struct {
 	Unit   fusion.Number `yaml:"unit"`  // the sender of strangers' messages; 0: none
 	Inbox  fusion.Number `yaml:"inbox"` // gets the texts; 0: Deps.Inbox
 	People []Person      `yaml:"handsets"`
-	// ListedOnly makes everybody but People a stranger, even with a number from the address book.
+	// Systems are the names under which the address book has further handsets of this gateway: see state.Radio.
+	Systems []string `yaml:"-"`
+	// Roams says that the gateway may move between nodes, so each must know what the others have sent.
+	Roams bool `yaml:"-"`
+	// ListedOnly makes everybody but the handsets' owners a stranger, even with a mobile from the address book.
 	ListedOnly bool `yaml:"-"`
 }
 
@@ -34,6 +39,15 @@ type Config struct {
 type Person struct {
 	Number string        `yaml:"number"` // may have leading zeros
 	Unit   fusion.Number `yaml:"unit"`
+}
+
+// Owners returns People, and those whose handsets a book has under Systems. The book may be nil.
+func (c Config) Owners(book *owners.Book) owners.System {
+	listed := make([]owners.Handset, len(c.People))
+	for i, p := range c.People {
+		listed[i] = owners.Handset(p)
+	}
+	return book.System(listed, c.Systems...)
 }
 
 // Record is the site's record. cluster.Node implements it.
@@ -46,6 +60,7 @@ type Record interface {
 // Deps are what a Desk needs.
 type Deps struct {
 	Record Record
+	Book   *owners.Book                            // may be nil
 	Inbox  func() (fusion.Number, bool)            // the position that gets texts by default, if there is one
 	Heard  func(unit fusion.Number, via string)    // marks a unit as present
 	Send   func(Text) (withdraw func(), err error) // is Texter.Offer; it is called only after Run
@@ -76,6 +91,8 @@ type Deps struct {
 
 // Text is a text for a person.
 type Text struct {
+	// Key is the same whenever one message is offered to one handset, at any node. It is zero for other texts.
+	Key       fusion.ID
 	To, Text  string
 	Level     fusion.Precedence
 	Expires   time.Time
@@ -85,10 +102,10 @@ type Text struct {
 
 // Desk exchanges texts between the record and the people behind a gateway.
 type Desk struct {
-	cfg   Config
-	deps  Deps
-	units map[string]fusion.Number // by number, without leading zeros
-	work  *jobs.Backlog[any, func(context.Context) error]
+	cfg    Config
+	deps   Deps
+	people owners.System
+	work   *jobs.Backlog[any, func(context.Context) error]
 
 	replies *lru.Cache[fusion.ID, bool] // whether the latest texts confirmed a warning, by their IDs
 
@@ -107,16 +124,16 @@ const (
 
 // New makes a Desk.
 func New(cfg Config, d Deps) *Desk {
-	o := &Desk{cfg: cfg, deps: d, units: make(map[string]fusion.Number),
+	o := &Desk{cfg: cfg, deps: d, people: cfg.Owners(d.Book),
 		inboxes: make(map[fusion.Number]*inbox.Inbox),
 		work:    jobs.NewBacklog[any, func(context.Context) error](maxWork),
 		outbox:  inbox.NewOutbox(d.Sent, d.Log.With("gateway", cfg.Name))}
 	o.replies, _ = lru.New[fusion.ID, bool](maxReplies) // fails only for a size below 1
-	for _, p := range cfg.People {
-		o.units[strings.TrimLeft(p.Number, "0")] = p.Unit
-	}
 	return o
 }
+
+// People returns the owners of the gateway's handsets.
+func (o *Desk) People() owners.System { return o.people }
 
 // Run processes what the gateway reports, and looks for messages to the people behind it, until ctx ends.
 func (o *Desk) Run(ctx context.Context) {
@@ -125,6 +142,7 @@ func (o *Desk) Run(ctx context.Context) {
 	defer offering.Wait()
 	offering.Go(func() { // a call for help mustn't wait for a round of all handsets
 		for jobs.Pause(ctx, pollInterval) {
+			o.adoptSent()
 			o.offerUnsent()
 			o.shareOutcomes()
 		}
@@ -144,7 +162,7 @@ func (o *Desk) Run(ctx context.Context) {
 }
 
 // unitAt returns the unit whose handset has a number, or 0.
-func (o *Desk) unitAt(number string) fusion.Number { return o.units[strings.TrimLeft(number, "0")] }
+func (o *Desk) unitAt(number string) fusion.Number { return o.people.Unit(number) }
 
 // mayBeKnown reports whether a number may stand for somebody in the address book or on a warning's list.
 func (o *Desk) mayBeKnown(number string) bool { return !o.cfg.ListedOnly || o.unitAt(number) != 0 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/inbox"
+	"github.com/guantong-net/guantong/fusion/people/owners"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -29,7 +30,7 @@ func (o *Desk) offerUnsent() {
 	if !o.deps.Up() {
 		return
 	}
-	for _, p := range o.cfg.People {
+	for _, p := range o.people.All() {
 		box := o.inboxes[p.Unit]
 		if box == nil {
 			box = o.inboxOf(p.Unit)
@@ -42,10 +43,13 @@ func (o *Desk) offerUnsent() {
 	}
 }
 
-func (o *Desk) textOf(p Person, box *inbox.Inbox, it inbox.Item, done func(error)) Text {
+func (o *Desk) textOf(p owners.Handset, box *inbox.Inbox, it inbox.Item, done func(error)) Text {
 	now := time.Now()
 	x := Text{To: p.Number, Text: o.device().Render(it, it.Writer()+"：", state.MillisOf(now)), Level: it.Level,
-		Expires: now.Add(queueTime), Done: done}
+		Expires: now.Add(queueTime), Done: func(err error) { done(err); o.shareSent(p.Unit) }}
+	if it.IsMessage() {
+		x.Key = it.ID.Derive(p.Number)
+	}
 	if m := it.Message; it.Kind == inbox.Message && m.Lifetime > 0 {
 		age, _ := state.Look(o.deps.Record, func(v *state.View) (state.Millis, error) { // 0 after an error
 			return v.Age(m.HereSince(), state.MillisOf(now)), nil
@@ -63,6 +67,7 @@ func (o *Desk) textOf(p Person, box *inbox.Inbox, it inbox.Item, done func(error
 			o.work.Put(it.ID.Derive(p.Number), func(ctx context.Context) error { return box.Mark(ctx, it, state.Delivered) })
 		} else {
 			o.outbox.Undelivered(p.Unit.String(), it)
+			o.shareSent(p.Unit)
 		}
 	}
 	return x

@@ -25,7 +25,7 @@ func TestAHandsetGetsItsGroupsFlashMessagesUntilItIsRevoked(t *testing.T) {
 		c.must(command.MessagePost, m)
 	}
 	var sent []string
-	c.cfg.People = []Person{{Unit: ranger, Number: "242407"}}
+	c.people = Config{People: []Person{{Unit: ranger, Number: "242407"}}}.Owners(nil)
 	c.deps.Send = func(x Text) (func(), error) {
 		sent = append(sent, x.Text)
 		x.Done(nil)
@@ -50,5 +50,30 @@ func TestAHandsetGetsItsGroupsFlashMessagesUntilItIsRevoked(t *testing.T) {
 	c.must(command.UnitSet, unit)
 	if c.offerUnsent(); len(sent) != 2 {
 		t.Errorf("sent after the revocation: %q", sent[2:])
+	}
+}
+
+func TestAnOpenGroupsFlashMessageIsOnlyForItsMembersUnlessItHasNone(t *testing.T) {
+	const ranger, chief, team, everybody fusion.Number = 10101, 10102, 10501, 10502
+	c := newCounty(t)
+	c.must(command.UnitSet, state.Unit{Number: ranger, Name: "护林员", Kind: state.PersonUnit})
+	c.must(command.UnitSet, state.Unit{Number: chief, Name: "场长", Kind: state.PersonUnit})
+	var sent []string
+	c.people = Config{People: []Person{{Unit: ranger, Number: "242407"}}}.Owners(nil)
+	c.deps.Send = func(x Text) (func(), error) {
+		sent = append(sent, x.Text)
+		x.Done(nil)
+		return nil, nil
+	}
+	for _, group := range []fusion.Number{team, everybody} {
+		c.must(command.GroupSet, state.Group{Number: group, Name: group.String(), Kind: state.TalkGroup, Open: true})
+		if group == team {
+			c.must(command.MemberSet, state.Member{Group: team, Unit: chief})
+		}
+		c.must(command.MessagePost, state.Message{From: chief, To: []fusion.Number{group}, Text: group.String(), Precedence: fusion.Flash})
+		c.offerUnsent()
+	}
+	if !slices.Equal(sent, []string{"场长：【特急】10502"}) {
+		t.Errorf("sent: %q", sent)
 	}
 }

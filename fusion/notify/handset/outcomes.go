@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/nodes/gossip"
 )
 
@@ -18,10 +19,12 @@ const (
 // Outcomes tells every node which messages have left for the site's handsets, and which have failed. The record has
 // only receipts, and many networks give none.
 type Outcomes struct {
-	others *gossip.Table[byGateway] // by unit
+	others *gossip.Table[byGateway]       // by unit
+	sent   *gossip.Table[inbox.SentTimes] // by Desk.sentKey, for gateways that roam
 
-	mu  sync.Mutex
-	own map[fusion.Number]byGateway
+	mu      sync.Mutex
+	own     map[fusion.Number]byGateway
+	ownSent map[string]inbox.SentTimes
 }
 
 // byGateway says for each of a unit's gateways whether a message has left. It is replaced, and never changed.
@@ -30,7 +33,11 @@ type byGateway map[string]map[fusion.ID]bool
 // NewOutcomes starts sharing the outcomes between nodes.
 func NewOutcomes(open gossip.Open, log *slog.Logger) *Outcomes {
 	cfg := gossip.TableConfig{Open: open, Name: "handset texts", Grace: outcomesGrace, Log: log}
-	return &Outcomes{others: gossip.NewTable[byGateway](cfg), own: make(map[fusion.Number]byGateway)}
+	x := &Outcomes{others: gossip.NewTable[byGateway](cfg), own: make(map[fusion.Number]byGateway),
+		ownSent: make(map[string]inbox.SentTimes)}
+	cfg.Name = "handset texts sent"
+	x.sent = gossip.NewTable[inbox.SentTimes](cfg)
+	return x
 }
 
 // Of reports whether a message has left for a unit by any gateway. ended is false if no gateway has finished with it.
@@ -65,7 +72,38 @@ func (o *Desk) shareOutcomes() {
 	if o.deps.Outcomes == nil {
 		return
 	}
-	for _, p := range o.cfg.People {
+	for _, p := range o.people.All() {
 		o.deps.Outcomes.set(o.cfg.Name, p.Unit, o.outbox.Outcomes(p.Unit.String(), maxOutcomes))
+		o.shareSent(p.Unit) // also what was adopted, for a node that was down when it left
 	}
+}
+
+func (o *Desk) sentKey(unit fusion.Number) string { return o.cfg.Name + " " + unit.String() }
+
+// shareSent tells the other nodes at once what has left, since this one may die at any moment.
+func (o *Desk) shareSent(unit fusion.Number) {
+	x := o.deps.Outcomes
+	if !o.cfg.Roams || x == nil {
+		return
+	}
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if key, times := o.sentKey(unit), o.outbox.Latest(unit.String(), maxOutcomes); !maps.Equal(x.ownSent[key], times) {
+		x.ownSent[key] = times
+		x.sent.Set(key, times)
+	}
+}
+
+// adoptSent learns what has left at other nodes, so that it isn't sent again, and a reply here can confirm it.
+func (o *Desk) adoptSent() {
+	if !o.cfg.Roams || o.deps.Outcomes == nil {
+		return
+	}
+	elsewhere := make(map[string][]inbox.SentTimes)
+	for _, p := range o.people.All() {
+		o.deps.Outcomes.sent.Each(o.sentKey(p.Unit), func(_ string, times inbox.SentTimes, _ bool) {
+			elsewhere[p.Unit.String()] = append(elsewhere[p.Unit.String()], times)
+		})
+	}
+	o.outbox.Adopt(elsewhere)
 }

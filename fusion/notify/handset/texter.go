@@ -7,13 +7,15 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/fusion/people/owners"
 )
 
 // Texter is a notify.Texter for a device that queues its texts: a modem or a Beidou terminal.
 type Texter struct {
 	Gateway    string
-	People     []Person // are reached at their handsets
-	Mobiles    bool     // everybody else is reached at their mobile number
+	People     []Person      // are reached at their handsets
+	Owners     owners.System // and so are these
+	Mobiles    bool          // everybody else is reached at their mobile number
 	Characters int
 	Up         func() bool // the device could send now
 	// Offer queues a text. withdraw removes it from the queue if that is still possible, and then calls its Done.
@@ -30,7 +32,7 @@ func (t Texter) Address(p notify.Person, _ string) (number string, characters in
 			return x.Number, t.Characters
 		}
 	}
-	if t.Mobiles {
+	if number = t.Owners.Number(p.Unit); number == "" && t.Mobiles {
 		number = p.Mobile()
 	}
 	return number, t.Characters

@@ -28,6 +28,7 @@ const (
 	Exercise     Right = "exercise" // begin and end an exercise (演练)
 	Plans        Right = "plans"    // write and run plans (预案)
 	Steer        Right = "steer"    // point cameras (云台)
+	Stun         Right = "stun"     // stun and revive radios (遥晕)
 )
 
 // roleRights returns the rights of a role. The three administrator roles have no right in common (三员分立), and
@@ -35,7 +36,7 @@ const (
 func roleRights(r fusion.Role) []Right {
 	switch r {
 	case fusion.Dispatcher, fusion.Commander:
-		return []Right{TalkAnywhere, BreakIn, ForceClear, Monitor, Patch, AdmitCall, DialOut, Warn, ReplayAll, Export, SeeStatus, Exercise, Plans, Steer}
+		return []Right{TalkAnywhere, BreakIn, ForceClear, Monitor, Patch, AdmitCall, DialOut, Warn, ReplayAll, Export, SeeStatus, Exercise, Plans, Steer, Stun}
 	case fusion.Operator:
 		return []Right{SeeStatus}
 	case fusion.Auditor:
@@ -87,13 +88,14 @@ func (s Rights) Only(names []string) Rights {
 	return out
 }
 
-// ForDuty returns the rights that no lock or time-out takes away: a dispatcher's, but for exports.
+// ForDuty returns the rights that no lock or time-out takes away: a dispatcher's, but for exports and stunning.
 func (s Rights) ForDuty() Rights {
 	if !s[TalkAnywhere] {
 		return nil
 	}
 	out := s.Only(RightsOf([]fusion.Role{fusion.Dispatcher}).Names())
 	delete(out, Export)
+	delete(out, Stun)
 	return out
 }
 

@@ -18,6 +18,9 @@ func (c *Change) setContact(x state.Contact) error {
 	if !kv.Has(c, table.Unit.Of(x.Unit)) {
 		return refuse.Missing("unit_unknown", "no unit %s", x.Unit)
 	}
+	if !state.IsUpgraded(c) {
+		x.Radios = nil
+	}
 	if err := x.Check(); err != nil {
 		return err
 	}
@@ -34,9 +37,9 @@ func (c *Change) setContact(x state.Contact) error {
 	if x.Empty() {
 		c.dropContact(x.Unit)
 	} else {
-		x.Revision = c.NextSeq()
-		c.Save(table.Contact.Of(x.Unit), x)
-		c.Emit("contact", x.Unit.String(), x)
+		c.releaseRadios(old)
+		c.takeRadios(x)
+		c.saveContact(x)
 	}
 	if !slices.Equal(x.Mobiles, old.Mobiles) {
 		gone := func(number string) bool { return !slices.Contains(x.Mobiles, number) }
@@ -45,10 +48,40 @@ func (c *Change) setContact(x state.Contact) error {
 	return nil
 }
 
+func (c *Change) saveContact(x state.Contact) {
+	x.Revision = c.NextSeq()
+	c.Save(table.Contact.Of(x.Unit), x)
+	c.Emit("contact", x.Unit.String(), x)
+}
+
+// takeRadios takes a person's radios from their former owners, since radios are handed on.
+func (c *Change) takeRadios(x state.Contact) {
+	for _, r := range x.Radios {
+		if unit, owned := kv.Get[fusion.Number](c, state.RadioKey(r)); owned && unit != x.Unit {
+			former, _ := kv.Get[state.Contact](c, table.Contact.Of(unit))
+			former.Radios = slices.DeleteFunc(former.Radios, func(other state.Radio) bool { return other.Key() == r.Key() })
+			if former.Empty() {
+				c.dropContact(unit)
+			} else {
+				c.saveContact(former)
+			}
+		}
+		c.Save(state.RadioKey(r), x.Unit)
+	}
+}
+
+func (c *Change) releaseRadios(x state.Contact) {
+	for _, r := range x.Radios {
+		c.Delete(state.RadioKey(r))
+	}
+}
+
 func (c *Change) dropContact(unit fusion.Number) {
-	if !kv.Has(c, table.Contact.Of(unit)) {
+	old, there := kv.Get[state.Contact](c, table.Contact.Of(unit))
+	if !there {
 		return
 	}
+	c.releaseRadios(old)
 	c.Delete(table.Contact.Of(unit))
 	c.EmitDeleted("contact", unit.String())
 }

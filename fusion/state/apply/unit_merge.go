@@ -126,6 +126,7 @@ func (c *Change) mergeContacts(from, into fusion.Number) error {
 			x.Mobiles = append(x.Mobiles, m)
 		}
 	}
+	x.Radios = append(x.Radios, old.Radios...)
 	hasDuty := strings.Contains("、"+x.Duty+"、", "、"+old.Duty+"、") || old.Duty == ""
 	if both := x.Duty + "、" + old.Duty; x.Duty != "" && !hasDuty && len(both) <= state.MaxName {
 		x.Duty = both // warnings choose people by their duties

@@ -39,6 +39,7 @@ func peopleLayouts() []recordLayout {
 		{table.ExtensionName, "", renumbered[fusion.Number]},
 		{table.ExtensionSecret, "NUMBER", renumbered[state.ExtensionSecret]},
 		{table.Contact, "NUMBER", renumbered[state.Contact]},
+		{table.RadioOwner, "", renumbered[fusion.Number]},
 		{table.Roster, "r", renumbered[state.DutyRoster]},
 		{table.Roster, "a", renumbered[state.Absence]},
 		{table.Reach, "t NUMBER", renumbered[[]state.ReachTest]},

@@ -257,6 +257,9 @@ const (
 	AlertCopy  kv.Table = 0xFC // quiet copies of untaken alerts: "s", ID → sentCopy; "k", site, ID → KeptCopy
 )
 
+// RadioOwner: Radio.Key → unit.
+const RadioOwner kv.Table = 0x9D
+
 // FileSketch has the sketches of our attachments that are owed, or can't be made: see file_sketch.go.
 const FileSketch kv.Table = 0x9C
 

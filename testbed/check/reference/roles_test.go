@@ -47,6 +47,7 @@ var rightMeanings = map[identity.Right]string{
 	identity.Exercise:     "begin and end an exercise (演练)",
 	identity.Plans:        "write and run plans (预案)",
 	identity.Steer:        "pan, tilt and zoom cameras (云台)",
+	identity.Stun:         "stun and revive radios (遥晕), unless the screen is locked",
 }
 
 func TestThePageOfRolesIsCurrent(t *testing.T) {

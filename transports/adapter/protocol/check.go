@@ -3,7 +3,6 @@ package protocol
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/input"
@@ -21,15 +20,19 @@ const (
 
 const maxWait = time.Hour // for period_ms and delay_ms
 
-// typesOf lists what an adapter of a role may write, besides the lines of every role.
-func typesOf(role Role) []string {
-	switch role {
-	case Packets:
-		return []string{Packet}
-	case Handsets:
-		return []string{Text, Place, SOS, Receipt}
+// mayWrite reports whether a type belongs to one of the roles.
+func mayWrite(role Role, lineType string) bool {
+	switch lineType {
+	case Packet:
+		return role.Has(Packets)
+	case Text, Place, Receipt, Code:
+		return role.Has(Handsets)
+	case Talk, Speech, End, Dial, Answer, Hang:
+		return role.Has(Radio)
+	case SOS, Register, Leave:
+		return role.Has(Handsets) || role.Has(Radio)
 	}
-	return []string{Talk, Speech, End, SOS}
+	return false
 }
 
 // check returns an error for a message that can't be used.
@@ -50,7 +53,7 @@ func check(role Role, m Message) error {
 	case Status:
 		return need(m.Up != nil, "up")
 	}
-	if !slices.Contains(typesOf(role), m.Type) {
+	if !mayWrite(role, m.Type) {
 		return fmt.Errorf("the role %s has no type %q", role, input.Excerpt(m.Type))
 	}
 	switch m.Type {
@@ -62,6 +65,14 @@ func check(role Role, m Message) error {
 		return need(m.From != "" && m.Lat != nil, "from, and lat and lon in degrees")
 	case Receipt:
 		return need(m.Of != "" && m.Arrived != nil, "of and arrived")
+	case Code:
+		return need(m.Code != "", "code")
+	case Register, Leave:
+		return need(m.From != "", "from")
+	case Dial:
+		return need(m.Call != "" && m.From != "", "call and from")
+	case Answer, Hang:
+		return need(m.Call != "", "call")
 	case Speech:
 		return need(wholeSamples(m.Data), "data of 1 to 8000 whole samples")
 	}
@@ -73,18 +84,22 @@ func checkHello(role Role, m Message) error {
 	switch {
 	case m.Version != Version:
 		return fmt.Errorf("hello has version %d, and this server speaks version %d", m.Version, Version)
-	case m.Role != role:
+	case !m.Role.equals(role):
 		return fmt.Errorf("hello has the role %q, and it was started for %q", input.Excerpt(string(m.Role)), role)
 	case !isWait(m.PeriodMS) || !isWait(m.DelayMS):
 		return errors.New("period_ms and delay_ms are 0 to 3600000")
-	case role == Packets && (m.MaxPacket < MinPacket || m.MaxPacket > MaxPacket):
+	case role.Has(Packets) && (m.MaxPacket < MinPacket || m.MaxPacket > MaxPacket):
 		return fmt.Errorf("hello needs max_packet, %d to %d", MinPacket, MaxPacket)
-	case role == Packets && (m.BitRate < 1 || m.BitRate > 1e6):
+	case role.Has(Packets) && (m.BitRate < 1 || m.BitRate > 1e6):
 		return errors.New("hello needs bit_rate, 1 to 1000000")
-	case role == Handsets && m.Characters != 0 && (m.Characters < 30 || m.Characters > 1000):
+	case role.Has(Handsets) && m.Characters != 0 && (m.Characters < 30 || m.Characters > 1000):
 		return errors.New("characters is 30 to 1000")
-	case role == Radio && m.SampleRate != 8000 && m.SampleRate != 16000:
+	case role.Has(Radio) && m.SampleRate != 8000 && m.SampleRate != 16000:
 		return errors.New("hello needs sample_rate, 8000 or 16000")
+	case m.Offers(Call) && !role.Has(Radio):
+		return errors.New("can has call, which needs the role radio")
+	case m.Offers(Locate) && !role.Has(Handsets):
+		return errors.New("can has locate, which needs the role handsets")
 	}
 	return nil
 }

@@ -10,19 +10,6 @@ import (
 // Version changes only if an adapter of the previous version would stop working. New types and fields don't count.
 const Version = 1
 
-// Role says what an adapter carries.
-type Role string
-
-// The roles.
-const (
-	Packets  Role = "packets"
-	Handsets Role = "handsets"
-	Radio    Role = "radio"
-)
-
-// Valid reports whether r is one of the roles.
-func (r Role) Valid() bool { return r == Packets || r == Handsets || r == Radio }
-
 // The types of lines.
 const (
 	Start  = "start"
@@ -45,13 +32,26 @@ const (
 	Speech  = "speech"
 	End     = "end"
 	Refused = "refused"
+
+	Dial   = "dial"
+	Answer = "answer"
+	Hang   = "hang"
+
+	Register = "register"
+	Leave    = "leave"
+	Code     = "code"
+	Check    = "check"
+	Locate   = "locate"
+	Stun     = "stun"
+	Revive   = "revive"
 )
 
 // How long an adapter may take.
 const (
 	HelloWithin  = 30 * time.Second // a Java kit starts slowly
-	AnswerWithin = 5 * time.Second  // for a ping or an unkey
+	AnswerWithin = 5 * time.Second  // for a ping, an unkey or a dial
 	KeyWithin    = time.Second      // see radio.Air
+	RadioWithin  = 20 * time.Second // for a radio to answer a check, a locate, a stun or a revive
 	SendWithin   = 2 * time.Minute  // for a packet or a text
 )
 
@@ -72,8 +72,12 @@ type Message struct {
 	HalfDuplex bool    `json:"half_duplex,omitempty"`
 	Characters int     `json:"characters,omitempty"`
 	SampleRate int     `json:"sample_rate,omitempty"`
+	Talkgroups string  `json:"talkgroups,omitempty"` // joined by blanks
+	Can        string  `json:"can,omitempty"`        // the same
 
 	// Of traffic.
+	Talkgroup  Word     `json:"talkgroup,omitempty"`
+	Call       Word     `json:"call,omitempty"`
 	To         Word     `json:"to,omitempty"`
 	From       Word     `json:"from,omitempty"`
 	Precedence string   `json:"precedence,omitempty"`
@@ -83,6 +87,8 @@ type Message struct {
 	Lat        *float64 `json:"lat,omitempty"`
 	Lon        *float64 `json:"lon,omitempty"`
 	Accuracy   float64  `json:"accuracy,omitempty"`
+	Code       Word     `json:"code,omitempty"`
+	Stunned    bool     `json:"stunned,omitempty"`
 	Text       string   `json:"text,omitempty"`
 	Data       Octets   `json:"data,omitempty"`
 

@@ -65,7 +65,7 @@ var (
 
 // salvage finds an SOS in a broken line, such as one whose place is NaN. A human gets to see the line.
 func salvage(role Role, m Message, line []byte, flaw error) (_ Message, usable bool, _ error) {
-	if role == Packets || !sosPattern.Match(line) {
+	if !mayWrite(role, SOS) || !sosPattern.Match(line) {
 		return Message{Type: m.Type, ID: shortened(m.ID)}, false, flaw
 	}
 	find := func(p *regexp.Regexp) Word {
@@ -91,7 +91,11 @@ func mend(m *Message) (flaw error) {
 		note("id and from have at most %d octets", MaxWord)
 		m.ID, m.From = shortened(m.ID), Word(fusion.Shorten(string(m.From), MaxWord))
 	}
-	if (m.Type == Text || m.Type == SOS) && (m.ID == "" || m.From == "") {
+	if len(m.Call) > MaxWord || len(m.Talkgroup) > MaxWord || len(m.Code) > MaxWord {
+		note("call, talkgroup and code have at most %d octets", MaxWord)
+		m.Call, m.Talkgroup, m.Code = shortened(m.Call), shortened(m.Talkgroup), shortened(m.Code)
+	}
+	if (m.Type == Text || m.Type == SOS || m.Type == Code) && (m.ID == "" || m.From == "") {
 		note("%s needs id and from", m.Type)
 		m.From = cmp.Or(m.From, "?")
 	}

@@ -85,11 +85,14 @@ func FuzzParse(f *testing.F) {
 	for _, data := range []string{`"0aFf"}`, `""}`, `"00"}`, `"000g"}`, `"0000"`, `"0000","id":1}`, `"0000"}}`} {
 		f.Add([]byte(`{"type": "speech", "data": ` + data + "\r\n"))
 	}
+	for _, where := range []string{`"talkgroup": "9001"`, `"call":"k\u0037"`, `"talkgroup":9001`, `"call":"7","talkgroup":"1"`} {
+		f.Add([]byte(`{"type":"speech",` + where + `,"data":"0aff"}`))
+	}
 	f.Add([]byte(`{"type":"sos","id":{"a":1},"lat":NaN`))
 	f.Fuzz(func(t *testing.T, line []byte) {
-		for _, role := range []Role{Packets, Handsets, Radio} {
+		for _, role := range []Role{Packets, Handsets, Radio, Join(Radio, Handsets)} {
 			m, usable, err := Parse(role, line)
-			quick, quickUsable, quickErr := (&Parser{Role: role}).Parse(line)
+			quick, quickUsable, quickErr := NewParser(role).Parse(line)
 			if !reflect.DeepEqual(quick, m) || quickUsable != usable || (quickErr == nil) != (err == nil) {
 				t.Fatalf("a Parser reads %+v (%v), and Parse %+v (%v)", quick, quickErr, m, err)
 			}

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/duty/problem"
+	"github.com/guantong-net/guantong/fusion/people/owners"
+	"github.com/guantong-net/guantong/fusion/radio/fleet"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/kind"
 	"github.com/guantong-net/guantong/transports/trunk370"
@@ -54,7 +56,13 @@ func openAll(s trunk370.Settings, h kind.Host) (parts kind.Parts, err error) {
 	parts.Jobs = append(parts.Jobs, func(ctx context.Context) { _ = texts.Run(ctx) }) // it never fails
 	talkers := trunk370.NewTalkers()                                                  // what radios say about themselves
 	for _, system := range s.Systems {
-		reports := NewReports(h.Site, system.Config(s), system.Carried(),
+		people := h.Owners.System(system.Carried(), system.Name, owners.AnyRadio)
+		roll := h.Fleet.NewRoll(fleet.System{Name: system.Name, Owners: people})
+		h.Radio.Owner = func(_, radio string) string {
+			roll.Heard(radio)
+			return people.Name(radio)
+		}
+		reports := NewReports(h.Site, system.Config(s), people,
 			Deps{Record: h.Record, Namesakes: h.Shared.(*Namesakes), Raise: h.Raise, Log: h.Log})
 		d := trunk370.Deps{Radio: h.Radio, Log: h.Log, Talkers: talkers, Located: reports.Located,
 			Alarm: reports.Alarmed, AlarmAgain: reports.AlarmedAgain}
@@ -69,7 +77,7 @@ func openAll(s trunk370.Settings, h kind.Host) (parts kind.Parts, err error) {
 		if carriesTexts {
 			texts.Add(gw, reports)
 		}
-		parts.Gateways, parts.Jobs = append(parts.Gateways, gw), append(parts.Jobs, reports.Run)
+		parts.Gateways, parts.Jobs = append(parts.Gateways, gw), append(parts.Jobs, reports.Run, roll.Run)
 	}
 	return parts, nil
 }

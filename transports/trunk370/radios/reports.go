@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/people/owners"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/transports/trunk370"
@@ -29,7 +31,7 @@ type Deps struct {
 type Reports struct {
 	site    fusion.Site
 	cfg     trunk370.Config
-	carried map[uint32]fusion.Number // the units that the configuration names, by radio
+	people  owners.System
 	deps    Deps
 	fixes   *jobs.Backlog[uint32, trunk370.Fix] // by radio
 	repeats chan trunk370.Alarm
@@ -44,10 +46,9 @@ const maxQueuedRepeats = 64
 // recordTimeout limits how long the record may take for a position.
 const recordTimeout = 30 * time.Second
 
-// NewReports makes the Reports of a system of this site. carried has the units that are known to carry a
-// radio, by its number.
-func NewReports(site fusion.Site, cfg trunk370.Config, carried map[uint32]fusion.Number, d Deps) *Reports {
-	return &Reports{site: site, cfg: cfg, carried: carried, deps: d,
+// NewReports makes the Reports of a system of this site. people are those who are known to carry a radio.
+func NewReports(site fusion.Site, cfg trunk370.Config, people owners.System, d Deps) *Reports {
+	return &Reports{site: site, cfg: cfg, people: people, deps: d,
 		fixes: jobs.NewBacklog[uint32, trunk370.Fix](manyFixes), repeats: make(chan trunk370.Alarm, maxQueuedRepeats)}
 }
 
@@ -97,7 +98,7 @@ func (r *Reports) unitsAt(radio uint32) (units []fusion.Number) {
 
 // unitCarrying returns the unit that carries a radio, or 0 if that is unknown.
 func (r *Reports) unitCarrying(radio uint32) fusion.Number {
-	if unit := r.carried[radio]; unit != 0 {
+	if unit := r.people.Unit(strconv.FormatUint(uint64(radio), 10)); unit != 0 {
 		return unit
 	}
 	if n := fusion.Number(radio); n.Valid() && n.Site() == r.site &&

@@ -2,6 +2,7 @@ package radios
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 	"slices"
 	"testing"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/nodes/gossip"
+	"github.com/guantong-net/guantong/fusion/people/owners"
 	"github.com/guantong-net/guantong/fusion/radio"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
@@ -41,7 +43,7 @@ func radioSite(t *testing.T) (*Reports, func(command.Type, any)) {
 		}
 	}
 	cfg := trunk370.Config{Slots: []trunk370.Slot{{Number: 1, Unit: 10870, Routes: []radio.Route{{Group: 10001, Address: 1}}}, {Number: 2, Unit: 10870}}}
-	return NewReports(1, cfg, map[uint32]fusion.Number{4602002: 10824}, Deps{
+	return NewReports(1, cfg, carrying(4602002, 10824), Deps{
 		Record: r, Namesakes: NewNamesakes(r, time.Now().Add(-time.Second), gossip.Alone), Log: slog.New(slog.DiscardHandler),
 	}), do
 }
@@ -99,7 +101,7 @@ func TestAnAlarmIsOfTheUnitThatCarriesTheRadio(t *testing.T) {
 func TestAnAlarmOfAnUnknownUnitIsOfTheRepeater(t *testing.T) {
 	w, do := radioSite(t)
 	do(command.UnitSet, state.Unit{Number: 10870, Name: "鱼滩中继台", Kind: state.GatewayUnit})
-	w.carried[555] = 10899
+	w.people = carrying(555, 10899)
 	if got := w.alert(trunk370.Alarm{Radio: 555, Unit: 10898}); got.Unit != 10870 {
 		t.Errorf("%+v", got)
 	}
@@ -186,4 +188,8 @@ func TestARepeatedAlarmRaisesAnAlertOnceTheLastIsCleared(t *testing.T) {
 			do(command.AlertClear, state.AlertChange{ID: open[0].ID})
 		}
 	})
+}
+
+func carrying(radio uint32, unit fusion.Number) owners.System {
+	return (*owners.Book)(nil).System([]owners.Handset{{Number: fmt.Sprint(radio), Unit: unit}})
 }

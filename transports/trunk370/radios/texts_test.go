@@ -66,7 +66,7 @@ func (a *air) restart() {
 		{Number: 2, Unit: 10880, Routes: []radio.Route{{Group: 10002}, {Group: 10003}}},
 	}}
 	raise := func(_ string, alert func() state.Alert) { a.alerts = append(a.alerts, alert()) }
-	a.texts.Add(a, NewReports(1, cfg, map[uint32]fusion.Number{rangersRadio: ranger}, Deps{Record: a, Raise: raise, Log: log}))
+	a.texts.Add(a, NewReports(1, cfg, carrying(rangersRadio, ranger), Deps{Record: a, Raise: raise, Log: log}))
 }
 
 func (a *air) Name() string { return "dmr" }

@@ -704,6 +704,7 @@ export interface Contact {
   division?: string
   deputy?: Num
   superior?: Num
+  radios?: string[]
 }
 
 /** state.Content */
@@ -3362,6 +3363,18 @@ export interface QueuePart {
   over?: boolean
 }
 
+/** fleet.Radio */
+export interface Radio {
+  system: string
+  number: string
+  entry: string
+  unit?: Num
+  registered?: boolean
+  stunned?: boolean
+  heard?: number
+  can?: Verb[]
+}
+
 /** state.ReachTest */
 export interface ReachTest {
   id: ID
@@ -5214,6 +5227,9 @@ export interface UserPut {
   user: User
   password?: string
 }
+
+/** fleet.Verb */
+export type Verb = 'call' | 'check' | 'locate' | 'stun' | 'revive'
 
 /** state.Vetting */
 export interface Vetting {

@@ -1,0 +1,11 @@
+// Package fleet knows the single radios of a site's radio systems: whose they are, which are switched on, and what a
+// dispatcher can do with each. A gateway keeps a Roll of its system, and every node sees all rolls.
+//
+// Invariants:
+//
+//   - Nothing here is recorded. A radio system knows its radios best, and tells them again after each start.
+//   - A command succeeds only if the radio has answered.
+//   - Memory is limited, however many numbers a system invents.
+//
+// The gateways under transports, package api and cmd use this package.
+package fleet
