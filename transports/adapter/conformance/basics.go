@@ -13,7 +13,8 @@ import (
 )
 
 func (b *bench) greet() error {
-	b.tell(protocol.Message{Type: protocol.Start, Version: protocol.Version, Role: b.Role, Name: "test"})
+	b.tell(protocol.Message{Type: protocol.Start, Version: protocol.Version, Role: b.Role, Name: "test",
+		Talkgroups: strings.Join(b.talkgroups(), " ")})
 	first, err := b.await("hello", time.Time{}, protocol.HelloWithin, func(protocol.Message) bool { return true })
 	switch {
 	case err != nil && b.flaw() == nil && !b.hasEnded():
@@ -105,12 +106,19 @@ func (b *bench) ignoresUnknown() error {
 func (b *bench) endByClosingStdin() {
 	b.isEnding.Store(true)
 	b.process.CloseInput()
-	b.check("ends when its input ends", b.awaitEnd())
+	b.checkEnd("ends when its input ends", nil)
 }
 
 func (b *bench) endBySignal() {
 	b.isEnding.Store(true)
-	b.check("ends on SIGTERM", errors.Join(b.process.Signal(syscall.SIGTERM), b.awaitEnd()))
+	b.checkEnd("ends on SIGTERM", b.process.Signal(syscall.SIGTERM))
+}
+
+// checkEnd asks nothing of a program on another machine, which must outlive its connection.
+func (b *bench) checkEnd(rule string, err error) {
+	if b.Listen == "" {
+		b.check(rule, errors.Join(err, b.awaitEnd()))
+	}
 }
 
 func (b *bench) crash() {

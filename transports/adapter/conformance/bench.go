@@ -3,13 +3,14 @@ package conformance
 import (
 	"errors"
 	"fmt"
+	"io"
+	"os"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/input"
-	"github.com/guantong-net/guantong/transports/adapter/child"
 	"github.com/guantong-net/guantong/transports/adapter/protocol"
 )
 
@@ -20,10 +21,21 @@ const (
 	maxWritten = 4096
 )
 
+// process is a running adapter; child.Process implements it.
+type process interface {
+	io.ReadWriter
+	Stderr() io.Reader
+	CloseInput()
+	Signal(os.Signal) error
+	Ended() <-chan struct{}
+	Stop() error
+	Close()
+}
+
 // bench is one run of the program. Like a server, it pings each second and acknowledges inputs.
 type bench struct {
 	*test
-	process *child.Process
+	process process
 	hello   protocol.Message
 	sentAt  time.Time // of the last packet or text
 	written chan [][]byte
@@ -31,6 +43,7 @@ type bench struct {
 	running sync.WaitGroup
 
 	isEnding atomic.Bool // the program was told to end
+	isSilent atomic.Bool // nothing is written any more
 
 	mu    sync.Mutex
 	heard []heard
@@ -45,7 +58,7 @@ type heard struct {
 }
 
 func start(t *test) (*bench, error) {
-	p, err := child.Start(t.Command, "")
+	p, err := t.start()
 	if err != nil {
 		return nil, err
 	}
@@ -91,6 +104,9 @@ func (b *bench) write() {
 
 // put writes whole lines, in one piece or several.
 func (b *bench) put(pieces ...[]byte) {
+	if b.isSilent.Load() {
+		return
+	}
 	select {
 	case b.written <- pieces:
 	default: // the program doesn't read, and the next request tells

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"strings"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/jobs"
@@ -19,29 +20,75 @@ const (
 
 var errNeedsEcho = errors.New("not tried, since that needs -echo: try it with the radio")
 
-func (b *bench) key() error {
-	m := protocol.Message{Type: protocol.Key, From: "10101", Name: "测试", Group: "10001", Precedence: "routine"}
-	return b.ask(m, protocol.KeyWithin)
+// channel is a talkgroup, a private call, or an adapter's only channel.
+type channel struct {
+	*bench
+	address protocol.Message // the Talkgroup or the Call of its lines
+	name    string
 }
 
-func (b *bench) unkey() error {
-	return b.ask(protocol.Message{Type: protocol.Unkey}, protocol.AnswerWithin)
+func (b *bench) on(address protocol.Message, name string) channel { return channel{b, address, name} }
+
+func (b *bench) channels() (list []channel) {
+	for _, number := range b.talkgroups() {
+		list = append(list, b.on(protocol.Message{Talkgroup: protocol.Word(number)}, "in talkgroup "+number))
+	}
+	if len(list) == 0 {
+		list = append(list, b.on(protocol.Message{}, ""))
+	}
+	return list
+}
+
+func (c channel) line(lineType string) protocol.Message {
+	m := c.address
+	m.Type = lineType
+	return m
+}
+
+func (c channel) ofType(lineType string) filter {
+	return func(m protocol.Message) bool {
+		return m.Type == lineType && m.Talkgroup == c.address.Talkgroup && m.Call == c.address.Call
+	}
+}
+
+func (c channel) check(rule string, err error) bool {
+	return c.bench.check(strings.TrimSpace(rule+" "+c.name), err)
+}
+
+func (c channel) key() error {
+	m := c.line(protocol.Key)
+	if m.From, m.Name, m.Precedence = "10101", "测试", "routine"; m.Call == "" {
+		m.Group = "10001"
+	}
+	return c.ask(m, protocol.KeyWithin)
+}
+
+func (c channel) unkey() error { return c.ask(c.line(protocol.Unkey), protocol.AnswerWithin) }
+
+func (c channel) exchangesSpeech() bool {
+	if !c.check("answers unkey while the transmitter is off", c.unkey()) || !c.check("keys", c.key()) ||
+		!c.check("answers key while the transmitter is on", c.key()) {
+		return false
+	}
+	c.sendTone()
+	refused := c.line(protocol.Refused)
+	refused.Why = "busy"
+	c.tell(refused)
+	if !c.check("takes speech and unkeys", c.unkey()) {
+		return false
+	}
+	c.prompt(strings.TrimSpace("talk at a radio for a second " + c.name))
+	return c.check("brings a burst", c.hearsBurst())
 }
 
 func (b *bench) radio() {
 	defer b.endByClosingStdin()
-	if !b.check("answers unkey while the transmitter is off", b.unkey()) || !b.check("keys", b.key()) ||
-		!b.check("answers key while the transmitter is on", b.key()) {
-		return
-	}
-	b.sendTone()
-	b.tell(protocol.Message{Type: protocol.Refused, Why: "busy"})
-	if !b.check("takes speech and unkeys", b.unkey()) {
-		return
-	}
-	b.prompt("press a radio's red key if it has one, and then talk for a second")
-	if !b.check("brings a burst", b.hearsBurst()) {
-		return
+	defer b.acknowledgeFirst()
+	b.prompt("press a radio's red key if it has one")
+	for _, c := range b.channels() {
+		if !c.exchangesSpeech() {
+			return
+		}
 	}
 	if alarms := b.lines(time.Time{}, ofType(protocol.SOS)); len(alarms) > 0 {
 		b.keepsUntilStored(alarms[0].Message)
@@ -57,9 +104,9 @@ func (b *bench) radioStopped() {
 	defer b.acknowledgeFirst()
 	if !b.Echo {
 		b.advise(rule, errNeedsEcho)
-	} else if b.check("keys", b.key()) {
-		b.sendTone()
-		_, err := b.await("the end of the echo", time.Now(), min(b.Wait, repeatWithin), ofType(protocol.End))
+	} else if c := b.channels()[0]; c.check("keys", c.key()) {
+		c.sendTone()
+		_, err := b.await("the end of the echo", time.Now(), min(b.Wait, repeatWithin), c.ofType(protocol.End))
 		if err != nil {
 			err = fmt.Errorf("%w: the test sees that the transmitter is off only by the end of its echo", err)
 		}
@@ -67,16 +114,18 @@ func (b *bench) radioStopped() {
 	}
 }
 
-func (b *bench) sendTone() {
+func (c channel) sendTone() {
 	sent := 0
-	for range jobs.Every(b.ctx, frameTime) {
+	for range jobs.Every(c.ctx, frameTime) {
 		var frame []byte
-		for range b.hello.SampleRate / 50 {
-			v := 8000 * math.Sin(2*math.Pi*toneHz*float64(sent)/float64(b.hello.SampleRate))
+		for range c.hello.SampleRate / 50 {
+			v := 8000 * math.Sin(2*math.Pi*toneHz*float64(sent)/float64(c.hello.SampleRate))
 			frame, sent = binary.LittleEndian.AppendUint16(frame, uint16(int16(v))), sent+1
 		}
-		b.tell(protocol.Message{Type: protocol.Speech, Data: frame})
-		if b.lengthOf(sent) >= toneLength {
+		m := c.line(protocol.Speech)
+		m.Data = frame
+		c.tell(m)
+		if c.lengthOf(sent) >= toneLength {
 			return
 		}
 	}
@@ -87,25 +136,25 @@ func (b *bench) lengthOf(samples int) time.Duration {
 }
 
 // hearsBurst judges the first burst.
-func (b *bench) hearsBurst() error {
-	first, err := b.await("speech", time.Time{}, b.Wait, ofType(protocol.Speech))
+func (c channel) hearsBurst() error {
+	first, err := c.await(strings.TrimSpace("speech "+c.name), time.Time{}, c.Wait, c.ofType(protocol.Speech))
 	if err != nil {
 		return err
 	}
-	end, err := b.await("a line of the type end", first.at, b.Wait, ofType(protocol.End))
+	end, err := c.await("a line of the type end", first.at, c.Wait, c.ofType(protocol.End))
 	if err != nil {
 		return err
 	}
-	if talks := b.lines(time.Time{}, ofType(protocol.Talk)); len(talks) == 0 || talks[0].at.After(first.at) {
+	if talks := c.lines(time.Time{}, c.ofType(protocol.Talk)); len(talks) == 0 || talks[0].at.After(first.at) {
 		return errors.New("a line of the type talk must come before the speech")
 	}
 	var sound []byte
-	for _, h := range b.lines(first.at, ofType(protocol.Speech)) {
+	for _, h := range c.lines(first.at, c.ofType(protocol.Speech)) {
 		if !h.at.After(end.at) {
 			sound = append(sound, h.Data...)
 		}
 	}
-	return b.judgeSound(sound, end.at.Sub(first.at))
+	return c.judgeSound(sound, end.at.Sub(first.at))
 }
 
 func (b *bench) judgeSound(sound []byte, took time.Duration) error {
