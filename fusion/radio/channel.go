@@ -27,6 +27,9 @@ type Deps struct {
 	Log   *slog.Logger
 	// Owner returns the name of the person who has a radio, or "". It must not block, and may be nil.
 	Owner func(gateway, radio string) string
+	// Standby reports whether another node has the same channel now. This one then stays out of its groups, where it
+	// would count as deaf. It may be nil.
+	Standby func() bool
 }
 
 const (
@@ -173,7 +176,10 @@ func (c *Channel) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-c.wake:
-			c.handleEvents()
+			wasUp := c.up
+			if c.handleEvents(); c.up && !wasUp {
+				c.join(ctx)
+			}
 		case <-timer.C:
 			c.tick()
 		case <-join.C:
@@ -191,6 +197,10 @@ func (c *Channel) Run(ctx context.Context) error {
 func (c *Channel) join(ctx context.Context) {
 	var missing []fusion.Number
 	defer func() { c.noteMissing(missing) }()
+	if !c.up && c.deps.Standby != nil && c.deps.Standby() {
+		c.leave()
+		return
+	}
 	for i, r := range c.cfg.Routes {
 		if c.seats[i] != nil {
 			continue

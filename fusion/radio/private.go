@@ -43,7 +43,7 @@ type Private struct {
 func NewPrivate(c *Config, d *Deps) *Private {
 	p := &Private{newID: d.NewID, voice: tone.NewVoice(tone.VoiceConfig{}), packet: voice.Packet{Codec: codec.L16}}
 	c.Routes, c.MayEmergency = []Route{{Group: privateGroup, Net: "private"}}, false
-	d.Talks, d.Nets = privateSeat{p}, NewNets("")
+	d.Talks, d.Nets, d.Standby = privateSeat{p}, NewNets(""), nil
 	return p
 }
 

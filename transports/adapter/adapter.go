@@ -64,7 +64,7 @@ func (a *Adapter) State() transports.GatewayState {
 	switch {
 	case a.remote == nil:
 		s.Port = a.settings.Command[0]
-	case a.remote.holders.shownElsewhere(s.Name):
+	case a.isShownElsewhere():
 		return transports.GatewayState{Name: s.Name}
 	default:
 		s.Kind, s.Port = remoteKind, cmp.Or(s.Port, httpgate.Prefix+s.Name+"/")

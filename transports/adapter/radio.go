@@ -42,6 +42,7 @@ type radioRole struct {
 func (a *Adapter) addRadio(d radio.Deps, wait time.Duration, people owners.System, raise raiser) (*radioRole, error) {
 	s := a.settings
 	d.Owner = func(_, number string) string { return people.Name(number) }
+	d.Standby = a.isShownElsewhere
 	r := &radioRole{settings: s, health: a.health, people: people, channels: make(map[protocol.Word]*channel),
 		calls: newCalls(s, d, a.health), raise: raise, alarms: quota.NewRate(1/alarmEvery.Seconds(), 1, time.Now)}
 	r.intake = newIntake(people, a.health, r.store)

@@ -103,6 +103,10 @@ func (r *remote) run(ctx context.Context) {
 // Elsewhere implements notify.Standby.
 func (a *Adapter) Elsewhere() bool { return a.remote != nil && a.remote.holders.elsewhere(a.Name()) }
 
+func (a *Adapter) isShownElsewhere() bool {
+	return a.remote != nil && a.remote.holders.shownElsewhere(a.Name())
+}
+
 // connected is a connection as a program.
 type connected struct{ net.Conn }
 
