@@ -120,7 +120,8 @@ var scenarios = []harness.Scenario{
 			"SOS, words beside the key, an unknown kind and a full disk"},
 	{Kind: "run", Name: "adapters", Prepare: adapters.Prepare,
 		What: "adapters of all three roles are killed, stopped and flooded under traffic: nothing is lost or doubled, " +
-			"each fault is a problem, and speech is at most 10 ms later than by an analogue radio"},
+			"each fault is a problem, and speech is at most 10 ms later than by an analogue radio; one adapter serves 300 " +
+			"radios and three groups, and is back within 10 s when its node dies"},
 	{Kind: "run", Name: "plan", Prepare: harness.Plain(servers.RunPlan),
 		What: "one click starts a typhoon plan; its level is raised while the leader dies, and it is ended: " +
 			"every step happens, and once"},

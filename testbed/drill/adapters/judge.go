@@ -35,6 +35,15 @@ func (b *bench) judge(ctx context.Context) error {
 	if err = errors.Join(err, countErr); err != nil {
 		return err
 	}
+	b.judgeCounts(append(counts, b.systemCounts...))
+	b.AtMost("bursts_unheard_after_restart", b.unheard.value(), 0)
+	b.AtMost("unacknowledged", float64(waiting), 0)
+	// A hang is found within 6 s, and the longest pause before a restart is 10 s.
+	b.AtMost("keyed_after_fault_s_max", slices.Max(append(b.traffic.keyedFor, 0)), 15)
+	return nil
+}
+
+func (b *bench) judgeCounts(counts []count) {
 	var lost, doubled float64
 	for _, c := range counts {
 		b.AtLeast("sent_"+c.kind, float64(c.sent), 1)
@@ -45,29 +54,30 @@ func (b *bench) judge(ctx context.Context) error {
 	b.AtMost("lost", lost, 0)
 	b.AtMost("doubled", doubled, 0)
 	b.AtMost("unnoticed", b.unnoticed.value(), 0)
-	b.AtMost("bursts_unheard_after_restart", b.unheard.value(), 0)
-	b.AtMost("unacknowledged", float64(waiting), 0)
-	// A hang is found within 6 s, and the longest pause before a restart is 10 s.
-	b.AtMost("keyed_after_fault_s_max", slices.Max(append(b.traffic.keyedFor, 0)), 15)
-	return nil
 }
 
 func (b *bench) countAll(ctx context.Context) (counts []count, _ error) {
 	county, err1 := messagesAt(ctx, b.county())
 	township, err2 := messagesAt(ctx, b.sites.Sites[1].Nodes[0].Admin())
-	alerts, err3 := b.presses(ctx)
+	alerts, err3 := presses(ctx, b.county())
 	handsets, err4 := b.textsToHandsets()
 	terminal, err5 := b.messagesAtTerminal(ctx)
-	for _, x := range [][2]string{{toTownship, township}, {toCounty, county}, {toHandset, handsets},
-		{fromHandset, county}, {toTerminal, terminal}, {fromTerminal, county}, {sos, alerts}, {redKey, alerts}} {
+	counts = b.traffic.count([][2]string{{toTownship, township}, {toCounty, county}, {toHandset, handsets},
+		{fromHandset, county}, {toTerminal, terminal}, {fromTerminal, county}, {sos, alerts}, {redKey, alerts}})
+	return counts, errors.Join(err1, err2, err3, err4, err5)
+}
+
+// count looks for each kind's words in the text of all that has arrived.
+func (t *traffic) count(arrivedByKind [][2]string) (counts []count) {
+	for _, x := range arrivedByKind {
 		c := count{kind: x[0]}
-		for _, words := range b.traffic.of(c.kind) {
+		for _, words := range t.of(c.kind) {
 			n := strings.Count(x[1], words)
 			c.sent, c.lost, c.doubled = c.sent+1, c.lost+max(0, 1-n), c.doubled+max(0, n-1)
 		}
 		counts = append(counts, c)
 	}
-	return counts, errors.Join(err1, err2, err3, err4, err5)
+	return counts
 }
 
 func messagesAt(ctx context.Context, api *peer.API) (string, error) {
@@ -80,8 +90,8 @@ func messagesAt(ctx context.Context, api *peer.API) (string, error) {
 }
 
 // presses has the words of each device's alert once for each press.
-func (b *bench) presses(ctx context.Context) (string, error) {
-	list, err := peer.List[state.Alert](ctx, b.county(), "/alerts?open=1&limit=500")
+func presses(ctx context.Context, api *peer.API) (string, error) {
+	list, err := peer.List[state.Alert](ctx, api, "/alerts?open=1&limit=500")
 	var all strings.Builder
 	for _, a := range list {
 		if a.Carries == "" {

@@ -27,6 +27,7 @@ const (
 type bench struct {
 	*harness.Drill
 	rounds, bursts int
+	systemOnly     bool
 
 	sites                      *harness.SitePair
 	terminal                   *harness.Terminal
@@ -37,6 +38,7 @@ type bench struct {
 	reference, builtIn         *station
 	byAdapter                  *station
 	traffic                    traffic
+	systemCounts               []count
 	faults, unnoticed, unheard tally
 }
 
@@ -45,8 +47,13 @@ func Prepare(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 	b := &bench{Drill: d}
 	fs.IntVar(&b.rounds, "rounds", 3, "how often each adapter is killed, and how often stopped")
 	fs.IntVar(&b.bursts, "bursts", 10, "bursts for each delay of speech; 0: don't measure that")
+	fs.BoolVar(&b.systemOnly, "system", false, "only the radio system whose adapter connects to three nodes")
 	return func(ctx context.Context) error {
-		return harness.InTurn(ctx, b.start, b.enrol, b.startTerminal, b.order, b.measureSpeech,
+		if b.systemOnly {
+			defer func() { b.judgeCounts(b.systemCounts) }()
+			return b.wholeSystem(ctx)
+		}
+		return harness.InTurn(ctx, b.wholeSystem, b.start, b.enrol, b.startTerminal, b.order, b.measureSpeech,
 			b.strike, b.checkNoFibre, b.killServer, b.judge)
 	}
 }

@@ -57,6 +57,12 @@ func (t *traffic) next(kind string) (words string, n int) {
 	return words, n
 }
 
+func (t *traffic) add(kind, words string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.sent[kind] = append(t.sent[kind], words)
+}
+
 func (t *traffic) of(kind string) []string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
