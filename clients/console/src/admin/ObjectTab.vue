@@ -4,6 +4,8 @@ import { useI18n } from 'vue-i18n'
 import { folded, fullNumber, inBook, undialled } from '../record/find'
 import { fieldsOf, saveContact } from '../people/edit'
 import { usePeople } from '../people/store'
+import { readRadios } from '../radios/number'
+import { mayTake } from '../radios/owners'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { plain } from '../input/text'
@@ -91,15 +93,16 @@ function giveId(r: Row) {
 
 /** Saves the object. A unit's form also has its address-book details, which a second request saves. */
 async function save(form: Row, password: string) {
-  const { mobiles = '', duty = '', division = '', deputy, superior, ...object } = form
-  const contact = { mobiles, duty, division, deputy, superior }
+  const { mobiles = '', radios = '', duty = '', division = '', deputy, superior, ...object } = form
+  const contact = { mobiles, radios, duty, division, deputy, superior }
   if (isNew.value && object.number) object.number = fullNumber(String(object.number), session.site?.number ?? 0)
   const singular = props.kind.id.slice(0, -1) // 'users' gives 'user'
   // Objects with a password travel in a wrapper, such as { user: {…}, password: '…' }.
   const wrapped = props.kind.id === 'users' || props.kind.id === 'extensions'
   const replaced = isNew.value ? replacedEntry.value : 0
   let partly = false
-  const done = await attempt(async () => {
+  await attempt(async () => {
+    if (radios && !await mayTake(readRadios(radios), replaced || object.number as number)) return
     if (replaced) await saveContact(replaced, contact) // the server moves these details to the new unit
     const query = replaced ? `?instead=${replaced}` : ''
     const path = `/${props.kind.id}/${encodeURIComponent(String(keyOf(object)))}${query}`
@@ -114,8 +117,8 @@ async function save(form: Row, password: string) {
     partly = props.kind.id === 'units' && !replaced
     if (partly) await saveContact(saved.number as number, contact)
     issueSheet(saved, reply?.password as string | undefined)
+    editing.value = undefined
   }, (err) => (partly ? t('people.half_saved', { why: explain(err) }) : explain(err)))
-  if (done) editing.value = undefined
 }
 /** Issues an account sheet if the server returned a password. */
 function issueSheet(saved: Row, password?: string) {

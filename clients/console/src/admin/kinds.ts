@@ -26,7 +26,7 @@ type Loose<T> = { [K in keyof T]?: unknown }
 export type Row = Loose<Omit<User & Extension & Position, 'name' | 'unit' | 'username'>> & Loose<Omit<Unit, 'name' | 'kind'>> &
 Loose<Omit<Group, 'name' | 'kind'>> & {
   name?: string; unit?: number; username?: string; kind?: string; revision?: number; mobiles?: string; duty?: string
-  division?: string; deputy?: number; superior?: number
+  radios?: string; division?: string; deputy?: number; superior?: number
 }
 /** The number under which an object is called: its own, or that of an extension's unit. */
 export const dialled = (r: Row): number | undefined => {
@@ -56,11 +56,12 @@ export const kinds: Kind[] = [
     fresh: () => ({ name: '', roles: ['unit'], must_change: true, revision: 0 }),
   },
   {
-    id: 'units', right: 'admin_objects', key: 'number', columns: ['number', 'name', 'kind', 'org', 'duty', 'mobiles', 'revoked'],
+    id: 'units', right: 'admin_objects', key: 'number', columns: ['number', 'name', 'kind', 'org', 'duty', 'mobiles', 'radios', 'revoked'],
     fields: [
       { name: 'number', type: 'number', key: true, required: true }, { name: 'name', type: 'text', required: true },
       { name: 'kind', type: 'select', options: ['person', 'phone', 'terminal', 'gateway'] },
       { name: 'org', type: 'text', label: 'org_path' }, { name: 'duty', type: 'text' }, { name: 'mobiles', type: 'text', label: 'mobiles_all' },
+      { name: 'radios', type: 'text', label: 'radios_all' },
       { name: 'division', type: 'text' }, { name: 'deputy', type: 'unit', book: true }, { name: 'superior', type: 'unit', book: true },
       { name: 'revoked', type: 'check' },
     ],

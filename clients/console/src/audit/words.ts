@@ -9,7 +9,7 @@ export const kinds = {
   refused: 'refused,relay.refused,outbox.refused,tak.refuse',
   people: 'user,key,unit,phone,mumble,tak,extension,member,position,import,contact,contacts,roster,reach',
   groups: 'group,patch',
-  calls: 'call,roll_call,conference,break_in,force_clear,monitor',
+  calls: 'call,roll_call,conference,break_in,force_clear,monitor,radio',
   alerts: 'alert,matter,order,incident,report,notice,signoff,template,end_emergency,annotation',
   records: 'replay,download,export,object,record_pictures,keep_pictures,audit,timeline,track',
   cameras: 'steer,preset,stream_key,pictures,player_ticket,player_ticket_end',

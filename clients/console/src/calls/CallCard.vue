@@ -51,7 +51,7 @@ const openMic = computed(() => props.call.state === 'answered' && !props.call.fl
         {{ waitsForTrunk ? $t('calls.trunk_queue') : $t(`calls.state.${call.state}`) }}
       </span>
       <b v-if="emergency" class="chip bad at-risk" data-testid="call-emergency">{{ $t(emergencyName(emergency)) }} {{ emergency }}</b>
-      <span v-else-if="call.digits && call.digits !== who" class="num">{{ call.digits }}</span>
+      <span v-else-if="call.digits && !who.includes(call.digits)" class="num">{{ call.digits }}</span>
       <span v-if="call.outside" class="chip warn">{{ $t('calls.unverified') }}</span>
       <span v-if="call.exercise" class="chip">{{ $t('exercise.mark', { name: '' }) }}</span>
       <span v-if="call.position && !ringsHere" class="dim">{{ record.nameOf(call.position) }}</span>

@@ -1,5 +1,7 @@
 <script setup lang="ts">
 import { usePeople } from '../people/store'
+import { isRadio } from '../radios/number'
+import { callerName } from '../radios/owners'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { attempt } from '../ui/fault'
@@ -27,13 +29,15 @@ const isCallForHelp = (c: CallRecord) =>
  * Anybody's call to an outside number (`to_digits`) is shown as outgoing too, unless it is a call for help.
  */
 const shownAsOutgoing = (c: CallRecord) => isOutgoing(c) || (!!c.to_digits && !isCallForHelp(c))
-const otherParty = (c: CallRecord) => (shownAsOutgoing(c) ? c.to_digits || record.nameOf(c.to) : c.from_name || record.nameOf(c.from))
+const otherParty = (c: CallRecord) =>
+  callerName(shownAsOutgoing(c) ? c.to_digits || record.nameOf(c.to) : c.from_name || record.nameOf(c.from))
 function callBackTarget(c: CallRecord) {
+  if (isRadio(c.to_digits)) return { digits: c.to_digits }
   if (shownAsOutgoing(c)) return { to: c.to }
   return c.from ? { to: c.from } : { digits: callerID(c.from_name) }
 }
 function canCallBack(c: CallRecord): boolean {
-  if (c.to_digits && !isCallForHelp(c)) return false // an outside number isn't redialled from the log
+  if (c.to_digits && !isCallForHelp(c)) return isRadio(c.to_digits) // a telephone's number isn't redialled from the log
   return !!(c.from || callerID(c.from_name))
 }
 const callBack = (c: CallRecord) => attempt(() => calls.place({ ...callBackTarget(c), real: !c.exercise }))

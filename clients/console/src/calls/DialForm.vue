@@ -1,7 +1,10 @@
 <script setup lang="ts">
 import { computed, onUnmounted, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { useGateways } from '../gateways/store'
 import GroupOptions from '../groups/GroupOptions.vue'
+import { findRadio } from '../radios/number'
+import { radioName } from '../radios/owners'
 import { exactly, search } from '../record/find'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
@@ -18,6 +21,7 @@ import { useCalls } from './store'
 const props = defineProps<{ full?: boolean }>()
 const { t } = useI18n()
 const calls = useCalls()
+const gateways = useGateways()
 const record = useRecord()
 const session = useSession()
 const text = ref('')
@@ -31,7 +35,9 @@ watch(text, record.needNames)
 
 /** An emergency number wins over a person here with the same digits. */
 const emergency = computed(() => emergencyNumber(text.value, session.site?.emergency))
-const outside = computed(() => outsideNumber(text.value))
+/** Only a system's name tells PDT:7012345 from a telephone's number with a label, such as 值班室:8062345. */
+const radio = computed(() => findRadio(text.value, gateways.list.filter((g) => g.kind !== 'trunk').map((g) => g.name)))
+const outside = computed(() => radio.value || outsideNumber(text.value))
 /** The units, positions or duty rooms that the text may mean. Revoked units count only if nothing else matches. */
 const matches = computed(() => {
   if (trunk.value || emergency.value) return []
@@ -53,6 +59,7 @@ const problem = computed(() => {
 const buttonLabel = computed(() => {
   if (internal.value) return t('calls.call_name', { name: record.nameOf(internal.value) })
   if (emergency.value) return t('calls.call_name', { name: `${emergency.value} ${t(emergencyName(emergency.value))}` })
+  if (radio.value) return t('calls.call_name', { name: radioName(radio.value) })
   const foundInLongerText = outside.value && outside.value !== telephone(text.value)
   return foundInLongerText ? t('calls.call_name', { name: outside.value }) : t('calls.dial')
 })
@@ -61,7 +68,7 @@ const activeUnits = computed(() => record.unitList.filter((u) => !u.revoked))
 async function dial() {
   if (problem.value) { toast(problem.value, 'error'); return }
   const kind = internal.value && record.units.get(internal.value)?.kind
-  const target = internal.value ? { to: internal.value } : { digits: emergency.value ?? outside.value, ...(trunk.value ? { trunk: trunk.value } : {}) }
+  const target = internal.value ? { to: internal.value } : { digits: emergency.value ?? outside.value, ...(trunk.value && !radio.value ? { trunk: trunk.value } : {}) }
   const usesFloor = internal.value && kind !== 'phone' && halfDuplex.value
   const privateMode = usesFloor ? { floor: true } : {}
   const mode = group.value ? { group: group.value } : privateMode

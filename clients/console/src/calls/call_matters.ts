@@ -36,7 +36,7 @@ export function useCallMatters(): Source {
     return {
       id: c.id, rank: emergency && waits ? 'plea' : 'call', tone: emergency && waits ? 'life' : tone, pinned: pinOf(c),
       title: dotted(t(waits ? 'calls.incoming' : 'calls.title'), who), since: c.since, exercise: c.exercise,
-      line: dotted(emergency ? `${t(emergencyName(emergency))} ${emergency}` : c.digits !== who && c.digits, stateOf(c),
+      line: dotted(emergency ? `${t(emergencyName(emergency))} ${emergency}` : !!c.digits && !who.includes(c.digits) && c.digits, stateOf(c),
         c.outside && t('calls.unverified')),
       news: alone ? t(whyAlone(c)) : undefined, next, actions: some(...others, hang !== next && hang),
       detail: mine && c.state === 'answered' && c.floor && c.talk ? () => h(TalkButton, { talk: c.talk! }) : undefined,

@@ -4,6 +4,8 @@ import { useCard } from '../card/store'
 import { useFloor } from '../floor/store'
 import { i18n } from '../i18n'
 import { usePeople } from '../people/store'
+import { isRadio } from '../radios/number'
+import { radioName } from '../radios/owners'
 import { useLink } from '../session/link'
 import { useSession } from '../session/store'
 import { useRecord } from '../record/store'
@@ -13,9 +15,13 @@ import { all, post, WireError } from '../wire/http'
 import type { CallInfo, ID, Num, Placing } from '../wire/types'
 import { isMissed, resultOf } from './direction'
 import { CallsHere } from './here'
+import { useCallKey } from './key'
 
-/** The number in an outside caller's ID: "张3 <13800001234>", or the number alone. */
-export const callerID = (from: string): string => (/<([^<>]*)>$/.exec(from)?.[1] ?? from).replace(/[^\d+*#]/g, '')
+/** The number in an outside caller's ID: "张3 <13800001234>", or the number alone. A radio's keeps its system. */
+export function callerID(from: string): string {
+  const id = /<([^<>]*)>$/.exec(from)?.[1] ?? from
+  return isRadio(id) ? id : id.replace(/[^\d+*#]/g, '')
+}
 
 const MAX_NAMED = 5
 const DROPPED_SHOWN_MS = 60e3
@@ -32,6 +38,7 @@ export const useCalls = defineStore('calls', () => {
   const record = useRecord()
   const live = reactive(new Map<ID, CallInfo>())
   const here = new CallsHere()
+  const aimKey = useCallKey()
   const muted = ref(false)
   const lastHungUp = ref<ID>()
   /** The calls whose conversation this page has joined, to hear them. */
@@ -74,10 +81,15 @@ export const useCalls = defineStore('calls', () => {
   const missed = computed(() => [...record.calls.values()].filter((c) => isMissed(c) && !c.returned))
 
   /** Names a number that this desk has dialled. A caller's number may be forged, so it is never named. */
-  const dialledName = (digits = ''): string => usePeople().byMobile.get(digits)?.name ?? digits
+  const dialledName = (digits = ''): string =>
+    (isRadio(digits) ? radioName(digits) : usePeople().byMobile.get(digits)?.name ?? digits)
   /** The other party, as far as it is known. A call between two other people names both. */
   function partyOf(c: CallInfo): string {
     if (c.owner) return i18n.global.t('calls.mobile_of', { who: record.nameOf(c.owner) })
+    if (c.digits && isRadio(c.digits)) {
+      const radio = radioName(c.digits, c.outside ? c.from_name : '')
+      return c.from && !isMyOutgoing(c) ? `${c.from_name || record.nameOf(c.from)} → ${radio}` : radio
+    }
     if (isMyOutgoing(c)) return c.to ? record.nameOf(c.to) : (c.digits ?? '')
     // The system rings people in the name of an alert's or a message's sender, who isn't on the line.
     if (c.by === 'system' && c.from && c.to) {
@@ -114,7 +126,7 @@ export const useCalls = defineStore('calls', () => {
     if (talking && !joined.has(c.id)) {
       joined.add(c.id)
       unmuteIfNew(c)
-      floor.uses[c.talk!] = { listen: true, selected: false, volume: 1, side: 'both' }
+      floor.uses[c.talk!] = { listen: true, selected: floor.use(c.talk!).selected, volume: 1, side: 'both' }
       void floor.join(c.talk!)
     }
     const ownTalkOver = c.state === 'ended' || c.state === 'in_group' // 'in_group': let into a talk group
@@ -125,6 +137,10 @@ export const useCalls = defineStore('calls', () => {
       delete floor.uses[talk]
     }
     syncMicrophone()
+    syncKey()
+  }
+  function syncKey(): void {
+    aimKey(list.value.find((c) => mine(c) && c.state === 'answered' && c.floor && joined.has(c.id))?.talk)
   }
   /**
    * Unmutes for a new caller, unless an earlier call is still connected or on hold. A call that is joined again
@@ -167,6 +183,10 @@ export const useCalls = defineStore('calls', () => {
   /** The user has said that their next call is real, by whichever button they make it. */
   const nextIsReal = ref(false)
   async function place({ real, ...call }: Placing): Promise<CallInfo> {
+    if (isRadio(call.digits)) {
+      if (!call.group) call.floor = true // a radio can't talk while it receives
+      usePeople().load().catch(() => undefined) // without the address book, the call shows only the number
+    }
     const isReal = mayDeclareReal.value && (real || nextIsReal.value || hasRealAlert(call.to))
     const placed = await here.follow(post<CallInfo>('/calls', isReal ? { ...call, real: true } : call)).catch((err: unknown) => {
       if (call.to && !call.group && err instanceof WireError && err.reason === 'no_live_way') offerMessage(call.to)
@@ -186,6 +206,7 @@ export const useCalls = defineStore('calls', () => {
       if (thisRequest !== updatedByEvent) return // the list was requested again, or the link broke
       for (const id of [...live.keys()]) if (!updatedByEvent.has(id)) live.delete(id)
       for (const c of calls.sort((a, b) => a.since - b.since)) if (!updatedByEvent.has(c.id)) applyUpdate(c)
+      syncKey() // a call may have ended while the link was down
     } catch { /* every change comes as an event, too */ }
   }
 

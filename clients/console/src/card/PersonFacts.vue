@@ -20,16 +20,14 @@ import { isElsewhere } from '../sites/person'
 import { attempt } from '../ui/fault'
 import Icon from '../ui/Icon.vue'
 import { now } from '../ui/time'
-import { useReading } from '../warnings/reading'
 import { all } from '../wire/http'
-import type { Device, List, Member } from '../wire/types'
+import type { Member } from '../wire/types'
+import PersonDevices from './PersonDevices.vue'
 
 /** What is known of a person: numbers, devices, last place and groups. Users see only what their rights allow. */
 const props = defineProps<{ person: Person }>()
 const [people, record, map, session, calls] = [usePeople(), useRecord(), useMap(), useSession(), useCalls()]
 const unit = props.person.number
-const LOW_BATTERY = 20
-const { value: devices } = useReading<List<Device>>(() => `/units/${unit}/devices`)
 const fix = computed(() => record.fixes.get(unit))
 watchLocations()
 
@@ -73,17 +71,7 @@ const dial = (digits: string) => attempt(() => calls.place({ digits, real: calls
         {{ $t('right.export') }}
       </FileLink>
     </dd>
-    <dt>{{ $t('card.devices') }}</dt>
-    <dd data-testid="card-devices">
-      <span v-for="(d, i) in devices?.items" :key="i" class="chip" :class="d.online ? 'good' : 'dim'" :title="d.label">
-        {{ $t(`people.via.${d.kind}`) }} {{ $t(d.online ? 'presence.online' : 'presence.offline') }}
-        <b v-if="d.battery !== undefined" :class="{ bad: d.battery <= LOW_BATTERY }">
-          <Icon name="battery" /> {{ d.battery }}%
-          {{ d.online ? (d.charging ? $t('card.charging') : '') : ago(now - (d.battery_at ?? 0)) }}
-        </b>
-      </span>
-      <template v-if="!devices?.items?.length">–</template>
-    </dd>
+    <PersonDevices :unit="unit" />
     <dt>{{ $t('plot.title') }}</dt>
     <dd v-if="fix">
       <button class="link go" data-testid="card-place" @click="map.show([fix], `u${unit}`)">
@@ -119,8 +107,8 @@ dl {
   display: grid; grid-template-columns: auto minmax(0, 1fr); gap: var(--space-2) var(--space-3); align-items: baseline;
   margin: var(--space-1) 0 0; font-size: var(--type-small);
 }
-dt { color: var(--dim); }
-dd { display: flex; flex-wrap: wrap; align-items: baseline; gap: var(--space-1) var(--space-2); margin: 0; }
+dl :deep(dt) { color: var(--dim); }
+dl :deep(dd) { display: flex; flex-wrap: wrap; align-items: baseline; gap: var(--space-1) var(--space-2); margin: 0; }
 .go { color: var(--accent); white-space: normal; }
 select {
   width: 7rem; min-height: 1.6rem; padding: 0; border: 0; background-color: var(--panel); color: var(--accent);

@@ -37,9 +37,11 @@ function explainError(error: string): string {
   return key ? t(`gateways.why.${key}`) : error
 }
 /** The details that the gateway reports. A send error is left out if the fault above already shows it. */
-const facts = computed(() => g.value.facts.filter((f) => f.value !== SEND_ERROR_PREFIX + g.value.why).map((f) => (
-  f.value.startsWith(SEND_ERROR_PREFIX) ? { ...f, value: explainError(f.value.slice(SEND_ERROR_PREFIX.length)) } : f
-)))
+const facts = computed(() => g.value.facts.filter((f) => f.value !== SEND_ERROR_PREFIX + g.value.why)
+  .map(({ name, value }) => ({ name, value: name === 'can' ? verbsIn(value) : explainFact(value) })))
+const explainFact = (value: string) =>
+  (value.startsWith(SEND_ERROR_PREFIX) ? explainError(value.slice(SEND_ERROR_PREFIX.length)) : value)
+const verbsIn = (can: string) => can.split(' ').map((v) => (te(`radios.verb.${v}`) ? t(`radios.verb.${v}`) : v)).join(' · ')
 /** A long fact gets a row of its own, so that a telephone number isn't broken. */
 const wide = (value: string) => value.length > 16
 const stateText = computed(() => {

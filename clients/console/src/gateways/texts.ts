@@ -12,7 +12,10 @@ export const zh = {
     station: '电台', heard: '本台听到对方', heard_us: '对方听到本台', hears: '对方还能听到', never: '尚未听到', unknown: '不详',
   },
   action: { node_reload: '重新加载配置' },
-  reason: { bad_configuration: '配置文件有误', reload_waits: '等待通话结束', no_fix: '设备尚未定位' },
+  reason: {
+    bad_configuration: '配置文件有误', reload_waits: '等待通话结束', no_fix: '设备尚未定位',
+    needs_tls: '适配程序须用 TLS 直接连到节点', needs_upgrade: '适配程序的请求缺少 Upgrade 头',
+  },
   gateways: {
     title: '网关与设备',
     reload: reload.zh,
@@ -37,6 +40,7 @@ export const zh = {
       node_gone: '所在节点中断', no_pictures: '没有可用画面', b_frames: '画面卡顿（B 帧）',
     },
     why: {
+      ...adapters.zh.why,
       ...cameras.zh.why,
       ...missedCalls.zh.why,
       ...radios.zh.why,
@@ -138,6 +142,7 @@ export const en: typeof zh = {
   reason: {
     bad_configuration: 'The configuration has an error', reload_waits: 'It waits for a call to end',
     no_fix: 'The device has no location yet',
+    needs_tls: 'An adapter connects by TLS, to the node itself', needs_upgrade: 'The adapter’s request lacks the header Upgrade',
   },
   gateways: {
     title: 'Gateways and devices',
@@ -165,6 +170,7 @@ export const en: typeof zh = {
       node_gone: 'node down', no_pictures: 'no usable video', b_frames: 'stutters (B-frames)',
     },
     why: {
+      ...adapters.en.why,
       ...cameras.en.why,
       ...missedCalls.en.why,
       ...radios.en.why,

@@ -4,6 +4,12 @@ import { traitsOf } from '../wire/kinds'
 const known: [RegExp, string][] = [
   ...['codec', 'encryption', 'request', 'full', 'no_position', 'no_sound', 'failed']
     .map((cause): [RegExp, string] => [new RegExp(`^a call couldn't be taken: ${cause}$`), `missed_${cause}`]),
+  // An adapter joins its troubles with "; ". Such a list is shown as it is, so that none of them is lost.
+  ...['wrong_token', 'needs_tls', 'needs_upgrade']
+    .map((cause): [RegExp, string] => [new RegExp(`^a connection from \\S+ was refused: ${cause}$`), `adapter_${cause}`]),
+  [/^the adapter hasn't connected$/, 'adapter_absent'], [/^the program hasn't said hello yet$/, 'adapter_no_hello'],
+  [/^restart \d+: it has connected again[^;]*$/, 'adapter_replaced'], [/^restart [^;]*its connection is closed$/, 'adapter_closed'],
+  [/^the call of radio \S+ wasn't taken[^;]*$/, 'adapter_missed_call'],
   [/^the exchange refuses user/, 'trunk_password'], [/^the exchange doesn't know/, 'trunk_user'], [/^the exchange's name/, 'trunk_name'],
   [/^the exchange doesn't answer/, 'trunk_silent'], [/the exchange refuses us/, 'trunk_denied'],
   [/^(no call with the radio gateway|the radio gateway doesn't answer)/, 'line_no_call'], [/^the radio gateway refuses/, 'line_refused'],

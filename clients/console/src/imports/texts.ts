@@ -40,6 +40,7 @@ export const zh = {
       duties_cut: '职务太长，“{what}”及以后的没有导入',
       name_only: '通讯录里已有同名者，按同一人处理。如果不是同一人，请加一列“单位”，或填一个空号码',
       mobile_replaced: '通讯录里同名者的手机“{what}”将被替换。如果不是同一人，请加一列“单位”，或填一个空号码',
+      radio_moved: '这部电台或北斗卡现登记在“{what}”名下，导入后将从其名下移除',
       replaces: '这个号码原是“{what}”，其姓名和电话都将被替换',
     },
     omitted: {
@@ -61,6 +62,7 @@ export const zh = {
       several_groups: '有几个通话组叫“{what}”，请写号码', too_many_cells: '单元格比表头多，可能有多余的逗号',
       bad_user_name: '登录名或分机只能用小写字母、数字、点、横线、下划线和汉字', user_taken: '登录名已有人使用',
       bad_role: '角色“{what}”不存在，或重复', bad_telephone: '“{what}”不是电话号码，须为 3–20 位数字',
+      bad_radio: '“{what}”不是电台号或北斗卡号。请写数字，前面可加系统名和冒号；多个用顿号隔开',
       bad_unit_kind: '类型“{what}”不存在', missing_column: '没有找到表头：须有一行写着“姓名”',
       old_workbook: '这是旧格式的工作簿（.xls），请另存为 .xlsx', locked_workbook: '工作簿有密码，请取消密码后另存',
       web_table: '这是网页，不是工作簿，请打开后另存为 .xlsx', not_a_table: '这不是表格，请使用 .xlsx 或 CSV',
@@ -120,6 +122,7 @@ export const en: typeof zh = {
       duties_cut: 'there is no room for the duties from “{what}” on',
       name_only: 'Only the name agrees: if this is a namesake, give the organisation or a free number',
       mobile_replaced: '“{what}” is replaced: if this is a namesake, give the organisation or a free number',
+      radio_moved: 'the radio or Beidou card is taken from “{what}”',
       replaces: 'the number was that of “{what}”, whose name and telephone are replaced',
     },
     omitted: {
@@ -146,6 +149,7 @@ export const en: typeof zh = {
         + 'underscores and Chinese characters',
       user_taken: 'somebody has this log-in', bad_role: 'no role “{what}”, or named twice',
       bad_telephone: '“{what}” isn’t a telephone number of 3 to 20 digits', bad_unit_kind: 'no kind “{what}”',
+      bad_radio: '“{what}” isn’t a radio’s number: write digits or NAME:NUMBER, with commas between several',
       missing_column: 'no headings found: one must be “name”',
       old_workbook: 'a workbook of the old kind (.xls): save it as .xlsx',
       locked_workbook: 'the workbook has a password: save it without one',

@@ -6,6 +6,7 @@ import { foldCopies } from '../messages/copies'
 import { useOutside } from '../messages/outside'
 import { textOf } from '../messages/text'
 import { dotted, kindName, some } from '../queue/matter'
+import { callerName } from '../radios/owners'
 import { useRecord } from '../record/store'
 import { figuresOf } from '../reports/figures'
 import type { Alert, MatterHandling, MatterResult, QueuePart } from '../wire/types'
@@ -16,7 +17,8 @@ const { t } = i18n.global
 
 export function senderOf(p: QueuePart): string {
   const m = messageOf(p)
-  return m ? useOutside().senderOf(m) : p.who || p.number || t('queue.stranger')
+  const who = p.object === 'call' && p.who ? callerName(p.who) : p.who
+  return m ? useOutside().senderOf(m) : who || p.number || t('queue.stranger')
 }
 
 export function wordsOf(p: QueuePart): string {

@@ -1,5 +1,7 @@
 <script setup lang="ts">
 import { computed, onMounted, ref } from 'vue'
+import { useRadios } from '../radios/store'
+import UnownedRadios from '../radios/UnownedRadios.vue'
 import { inBook } from '../record/find'
 import { useSession } from '../session/store'
 import { attempt } from '../ui/fault'
@@ -15,6 +17,7 @@ import InviteDialog from '../phone/invite/InviteDialog.vue'
 import { useRecord } from '../record/store'
 
 const people = usePeople()
+const radios = useRadios()
 const session = useSession()
 onMounted(useRecord().needNames)
 const text = ref('')
@@ -48,6 +51,7 @@ async function download(): Promise<void> {
         <input v-model="text" class="grow" type="search" data-testid="people-find" :placeholder="$t('people.find')" :aria-label="$t('people.find')" />
         <label class="inline"><input v-model="onlineOnly" type="checkbox" />{{ $t('people.only_online') }}</label>
         <span class="dim" data-testid="people-shown">{{ $t('people.shown', { n: shown.length }) }}</span>
+        <UnownedRadios v-if="radios.mayList" />
         <button v-if="session.has('patch') || session.has('admin_users')" data-testid="invite-open" @click="inviting = true">
           {{ $t('invite.open_dialog') }}
         </button>

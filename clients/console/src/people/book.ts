@@ -1,3 +1,4 @@
+import { matchesRadio } from '../radios/number'
 import { folded, search } from '../record/find'
 import { labelOf } from '../record/label'
 import { telephone } from '../input/text'
@@ -5,10 +6,13 @@ import type { Contact, Num, Unit } from '../wire/types'
 import { initials } from './initials'
 
 /** A person as the address book shows it. */
-export interface Person { number: Num; name: string; kind: string; org: string; duty: string; mobiles: string[]; initials: string }
+export interface Person {
+  number: Num; name: string; kind: string; org: string; duty: string; mobiles: string[]; radios: string[]; initials: string
+}
 
 export const personOf = (u: Unit, c: Contact | undefined): Person => ({
   number: u.number, name: labelOf(u)!, kind: u.kind, org: u.org ?? '', duty: c?.duty ?? '', mobiles: c?.mobiles ?? [],
+  radios: c?.radios ?? [],
   get initials() { return initials(u.name) }, // computed only when a search needs them
 })
 
@@ -23,7 +27,8 @@ export function lookUp(people: readonly Person[], text: string, site: number): P
   const number = national(telephone(text))
   for (const p of people) {
     const textMatches = folded(p.duty).includes(typed) || folded(p.org).includes(typed) || p.initials.startsWith(typed)
-    if (textMatches || (number.length >= 3 && p.mobiles.some((m) => national(m).includes(number)))) found.add(p)
+    const mobileMatches = number.length >= 3 && p.mobiles.some((m) => national(m).includes(number))
+    if (textMatches || mobileMatches || p.radios.some((r) => matchesRadio(r, text))) found.add(p)
   }
   return [...found]
 }

@@ -1,6 +1,7 @@
 import { defineStore } from 'pinia'
 import { computed, shallowReactive, toRaw } from 'vue'
 import { useSiteNumbers } from '../links/numbers'
+import { keyOf } from '../radios/number'
 import { useRecord } from '../record/store'
 import { useLink } from '../session/link'
 import { useStatus } from '../status/store'
@@ -99,6 +100,9 @@ export const usePeople = defineStore('people', () => {
     for (const p of people.value) for (const m of p.mobiles) owners.set(m, owners.has(m) ? undefined : p)
     return owners
   })
+  /** The owner of each radio, by its key. */
+  const byRadio = computed(() =>
+    new Map([...contacts.values()].flatMap((c) => (c.radios ?? []).map((r) => [keyOf(r), c.unit] as const))))
   /** The units that are online, for the map and the tree, which ask for thousands. It lags by up to a second. */
   const online = gather(() =>
     new Set(link.up ? [...status.presence.values()].filter((p) => p.online).map((p) => p.unit) : []))
@@ -112,6 +116,6 @@ export const usePeople = defineStore('people', () => {
   })
   return {
     contacts, people, byNumber, online, membersOf, load, loadOne, loadAway, presence, waysOf, isOnline, rings, onMobile,
-    byMobile, orgOnMap, mobilesOf,
+    byMobile, byRadio, orgOnMap, mobilesOf,
   }
 })

@@ -3,7 +3,7 @@ export const zh = {
   nav: { people: '通讯录' },
   people: {
     half_saved: '人员已保存，但手机、职务等没有保存：{why}',
-    find: '姓名、首字母、号码、手机、职务或单位', all: '全部', none: '没有找到',
+    find: '姓名、首字母、号码、手机、电台号、职务或单位', all: '全部', none: '没有找到',
     empty: '通讯录还是空的。管理员可在“管理”中批量导入，或逐人填写手机和职务。', shown: '{n} 人',
     only_online: '只看在线', name: '姓名', duty: '职务', org: '单位', state: '状态', reach: '联系', call: '呼叫',
     call_hint: '在其调度台和电话上振铃', no_ring: '调度台和电话都不在线', write: '写消息', mobile: '拨打 {number}',
@@ -45,7 +45,7 @@ export const en: typeof zh = {
   nav: { people: 'People' },
   people: {
     half_saved: 'The person is saved, but not the mobile, duty and other details: {why}',
-    find: 'Name, initials, number, mobile, duty or organisation', all: 'All', none: 'Nobody found',
+    find: 'Name, initials, number, mobile, radio, duty or organisation', all: 'All', none: 'Nobody found',
     empty: 'The address book is empty. An administrator imports people, or fills in their mobile numbers and duties.',
     shown: '{n} person | {n} people',
     only_online: 'Online only', name: 'Name', duty: 'Duty', org: 'Organisation', state: 'Status',

@@ -6,7 +6,8 @@ import { toast } from './toast'
 export function explain(err: unknown): string {
   const { t, te } = i18n.global
   if (!(err instanceof WireError)) return t('fault.broken') + ' ' + (err instanceof Error ? err.message : String(err))
-  if (te(`reason.${err.reason}`)) return t(`reason.${err.reason}`)
+  const foreignWords = err.reason === 'radio_refused' && err.detail ? ` (${err.detail})` : '' // only its maker knows them
+  if (te(`reason.${err.reason}`)) return t(`reason.${err.reason}`) + foreignWords
   const fault = te(`fault.${err.fault}`) ? t(`fault.${err.fault}`) : t('fault.broken')
   return `${fault} (${err.reason}${err.detail ? ': ' + err.detail : ''})`
 }

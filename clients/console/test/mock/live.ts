@@ -168,7 +168,7 @@ export function answerTo(mock: Mock, c: Call): unknown {
     patches: data.patches, alerts: data.alerts, bursts: data.bursts, messages: data.messages, calls: data.calls, 'roll-calls': data.rollCalls,
     people: data.users.map((u) => ({ user: u.name, unit: u.unit })),
   }
-  if (kind === 'ways' || kind === 'thin-line' || kind === 'untold-takings') return items([])
+  if (kind === 'ways' || kind === 'thin-line' || kind === 'untold-takings' || kind === 'radios') return items([])
   if (c.method === 'GET') {
     if (kind === 'me' && key === 'arrangements') return { text: arrangements.get(`${c.user} ${verb}`) ?? '' }
     if (kind === 'me' && key === 'inbox') return items(inboxOf(mock.meOf(c.user)))

@@ -32,14 +32,15 @@ describe('the texts', () => {
     // Collect the audited actions from the server's Go source.
     const actions = [
       ...[...all('fusion/state', true).matchAll(/(?:\bAudit:|trimAction =)\s+"([a-z_.]+)"/g)].map((m) => m[1]),
-      ...[...(api + all('cluster')).matchAll(/\.Action\([&\w.]+(?:\(\w+\))?, "([a-z_.]+)",|Action: "([a-z_.]+)"/g)].map((m) => m[1] ?? m[2]),
+      ...[...(api + all('cluster')).matchAll(/\.Action\([&\w.]+(?:\(\w+\))?, "([a-z_.]+)",|Action: "([a-z_.]+)"(?! \+)/g)].map((m) => m[1] ?? m[2]),
+      ...[...readGo('clients/api/radio.go').matchAll(/\bcommand\(fleet\.(\w+),/g)].map((m) => `radio.${m[1].toLowerCase()}`),
       ...[...readGo('clients/api/call.go').matchAll(/^\t\t\{"(\w+)", (?:true|false), /gm)].map((m) => `call.${m[1]}`),
       ...[
         ...api.matchAll(/\.RightUsed\([\w.]+, identity\.(\w+),/g),
       ].map((m) => new RegExp(`\\b${m[1]}\\s+Right = "(\\w+)"`).exec(readGo('fusion/people/identity/right.go'))![1]),
     ]
     expect(actions.length).toBeGreaterThan(35)
-    expect(actions).toContain('group.set')
+    expect(actions).toEqual(expect.arrayContaining(['group.set', 'radio.stun']))
     expect(actions.filter((a) => !keys.has(`action.${a.replaceAll('.', '_')}`))).toEqual([])
   })
   it('has a word and advice for every fault of a gateway', () => {

@@ -1,0 +1,51 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { ago } from '../map/words'
+import { useBusy } from '../ui/busy'
+import { attempt } from '../ui/fault'
+import { minute, stamp } from '../ui/time'
+import type { Radio, Verb } from '../wire/types'
+import { digitsOf } from './number'
+import { useRadios } from './store'
+
+/** One radio, with what can be done with it. stale: the list can't be read, so its state isn't known any more. */
+const props = defineProps<{ radio: Radio; stale?: boolean }>()
+const radios = useRadios()
+const { busy: dialling, run } = useBusy()
+const outcome = computed(() => radios.outcomeOf(props.radio))
+const state = computed(() => {
+  if (props.stale || props.radio.registered === undefined) return 'unknown'
+  return props.radio.registered ? 'registered' : 'left'
+})
+// A command that waits doesn't hold up a call.
+const press = (verb: Verb) => (verb === 'call' ? run : attempt)(() => radios.act(props.radio, verb))
+</script>
+
+<template>
+  <div class="radio" :data-testid="`radio-${digitsOf(radio)}`">
+    <div class="row">
+      <b>{{ radio.system }} {{ radio.number }}</b>
+      <span class="chip" :class="state === 'registered' && !radio.stunned ? 'good' : 'dim'">{{ $t(`radios.state.${state}`) }}</span>
+      <span v-if="radio.stunned" class="chip warn">{{ $t('radios.stunned') }}</span>
+      <span class="dim">{{ radio.heard ? $t('radios.heard', { ago: ago(minute - radio.heard) }) : $t('radios.never_heard') }}</span>
+    </div>
+    <div class="row">
+      <button
+        v-for="verb in radios.verbsOf(radio)" :key="verb" class="small" :data-testid="`radio-${verb}`"
+        :disabled="verb === 'call' ? dialling : outcome?.waiting" @click="press(verb)"
+      >
+        {{ $t(`radios.verb.${verb}`) }}
+      </button>
+      <slot></slot>
+    </div>
+    <p role="status" :class="outcome?.level" data-testid="radio-outcome">
+      <template v-if="outcome">{{ stamp(outcome.at) }} {{ outcome.text() }}</template>
+    </p>
+  </div>
+</template>
+
+<style scoped>
+.radio { display: flex; flex-wrap: wrap; justify-content: space-between; gap: 0 var(--space-3); width: 100%; }
+.row { gap: var(--space-1); padding-bottom: var(--space-1); }
+p { flex: 1 1 100%; margin: 0; overflow-wrap: anywhere; }
+</style>
