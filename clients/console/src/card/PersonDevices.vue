@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { ago } from '../map/words'
-import { isDevice } from '../radios/number'
+import { digitsOf, isDevice } from '../radios/number'
 import RadioRow from '../radios/RadioRow.vue'
 import { useRadios } from '../radios/store'
 import { useLink } from '../session/link'
@@ -18,9 +18,12 @@ const { t } = useI18n()
 const link = useLink()
 const { value: allDevices } = useReading<List<Device>>(() => `/units/${props.unit}/devices`)
 const reading = useRadios().mayList ? useReading<List<Radio>>(() => `/radios?unit=${props.unit}`) : undefined
-/** The server lists the latest first. Here a radio keeps its place, so that a click doesn't hit another. */
+/**
+ * The server lists the latest first. Here a radio keeps its place, so that a click doesn't hit another. A bare number
+ * is listed in every system, so the systems that can do nothing come last.
+ */
 const radios = computed(() => [...reading?.value.value?.items ?? []]
-  .sort((a, b) => a.system.localeCompare(b.system) || a.number.localeCompare(b.number)))
+  .sort((a, b) => Number(!a.can) - Number(!b.can) || digitsOf(a).localeCompare(digitsOf(b))))
 const stale = computed(() => !link.up || !!reading?.failed.value)
 const devices = computed(() => (allDevices.value?.items ?? []).filter((d) => !radios.value.some((r) => isDevice(r, d))))
 const hasNumber = (d: Device) => !!d.label && (d.kind === 'radio' || d.kind === 'beidou')
@@ -30,7 +33,7 @@ const nameOf = (d: Device) => t(`people.via.${d.kind}`) + (hasNumber(d) ? ` ${d.
 <template>
   <template v-if="radios.length">
     <dt>{{ $t('radios.title') }}</dt>
-    <dd><RadioRow v-for="r in radios" :key="`${r.system}:${r.number}`" :radio="r" :stale="stale" /></dd>
+    <dd><RadioRow v-for="r in radios" :key="digitsOf(r)" :radio="r" :stale="stale" /></dd>
   </template>
   <template v-if="devices.length || !radios.length">
     <dt>{{ $t('card.devices') }}</dt>

@@ -2,7 +2,6 @@
 import { computed } from 'vue'
 import { ago } from '../map/words'
 import { useBusy } from '../ui/busy'
-import { attempt } from '../ui/fault'
 import { minute, stamp } from '../ui/time'
 import type { Radio, Verb } from '../wire/types'
 import { digitsOf } from './number'
@@ -10,6 +9,7 @@ import { useRadios } from './store'
 
 /** One radio, with what can be done with it. stale: the list can't be read, so its state isn't known any more. */
 const props = defineProps<{ radio: Radio; stale?: boolean }>()
+const emit = defineEmits<{ called: [] }>()
 const radios = useRadios()
 const { busy: dialling, run } = useBusy()
 const outcome = computed(() => radios.outcomeOf(props.radio))
@@ -17,8 +17,12 @@ const state = computed(() => {
   if (props.stale || props.radio.registered === undefined) return 'unknown'
   return props.radio.registered ? 'registered' : 'left'
 })
+async function call(): Promise<void> {
+  await radios.call(props.radio)
+  emit('called')
+}
 // A command that waits doesn't hold up a call.
-const press = (verb: Verb) => (verb === 'call' ? run : attempt)(() => radios.act(props.radio, verb))
+const press = (verb: Verb) => (verb === 'call' ? run(call) : radios.command(props.radio, verb))
 </script>
 
 <template>
@@ -47,5 +51,6 @@ const press = (verb: Verb) => (verb === 'call' ? run : attempt)(() => radios.act
 <style scoped>
 .radio { display: flex; flex-wrap: wrap; justify-content: space-between; gap: 0 var(--space-3); width: 100%; }
 .row { gap: var(--space-1); padding-bottom: var(--space-1); }
+button.small { padding-right: .4em; padding-left: .4em; } /* all five fit on one line of the card */
 p { flex: 1 1 100%; margin: 0; overflow-wrap: anywhere; }
 </style>

@@ -10,7 +10,7 @@ import { digitsOf } from './number'
 import OwnerDialog from './OwnerDialog.vue'
 import RadioRow from './RadioRow.vue'
 
-/** The button for the radios that were heard and have no owner, and their list. */
+/** The button for the radios that were heard and have no owner, and their list. A call closes it, to free the talk key. */
 const session = useSession()
 const { value: list, failed } = useReading<List<Radio>>(() => '/radios')
 const open = ref(false)
@@ -33,7 +33,7 @@ const shown = computed(() => (list.value?.items ?? [])
       <p v-if="failed" class="bad" role="status">{{ failed }}</p>
       <div class="scroll">
         <LongList v-slot="{ row: r }" :rows="shown" :by="digitsOf" :height="70">
-          <RadioRow :radio="r" :stale="!!failed" class="line">
+          <RadioRow :radio="r" :stale="!!failed" class="line" @called="open = false">
             <button v-if="session.has('admin_objects')" class="small" data-testid="radio-give" @click="giving = r">
               {{ $t('radios.give') }}
             </button>

@@ -10,7 +10,7 @@ import type { Level } from '../ui/level'
 import { now } from '../ui/time'
 import { toast } from '../ui/toast'
 import { send, WireError } from '../wire/http'
-import type { Radio, Verb } from '../wire/types'
+import type { CallInfo, Radio, Verb } from '../wire/types'
 import { digitsOf, keyOf } from './number'
 
 type Command = Exclude<Verb, 'call'>
@@ -29,8 +29,10 @@ const changesRadio = (verb: Command) => verb === 'stun' || verb === 'revive'
 /** Unless a command was refused, the radio may have obeyed it without being heard. */
 function failure(verb: Command, err: unknown): string {
   const wasRefused = err instanceof WireError && !err.transient && err.fault !== 'broken'
-  if (changesRadio(verb) && !wasRefused) return t(`radios.unconfirmed.${verb}`, { why: explain(err) })
-  return t('radios.failed', { verb: t(`radios.verb.${verb}`), why: explain(err) })
+  // The server may end the request before the radio's time is over.
+  const why = err instanceof WireError && err.reason === 'timeout' ? t('reason.radio_silent') : explain(err)
+  if (changesRadio(verb) && !wasRefused) return t(`radios.unconfirmed.${verb}`, { why })
+  return t('radios.failed', { verb: t(`radios.verb.${verb}`), why })
 }
 
 /** Calls and commands to single radios. An outcome stays when its card is closed. */
@@ -65,10 +67,9 @@ export const useRadios = defineStore('radios', () => {
     }
   }
 
-  async function act(r: Radio, verb: Verb): Promise<void> {
+  function call(r: Radio): Promise<CallInfo> {
     const calls = useCalls()
-    if (verb === 'call') await calls.place({ digits: digitsOf(r), real: !!r.unit && calls.hasRealAlert(r.unit) })
-    else await command(r, verb)
+    return calls.place({ digits: digitsOf(r), real: !!r.unit && calls.hasRealAlert(r.unit) })
   }
-  return { mayList, outcomeOf, verbsOf, act }
+  return { mayList, outcomeOf, verbsOf, call, command }
 })

@@ -145,6 +145,7 @@ describe('a person’s card', () => {
 
   it.each([
     ['遥晕未确认：电台没有应答', async () => refusal(503, 'busy', 'radio_silent')],
+    ['遥晕未确认：电台没有应答', async () => refusal(503, 'cut_off', 'timeout')],
     ['遥晕未确认', () => Promise.reject(new TypeError('the connection broke'))],
     ['遥晕未成功：电台系统拒绝执行 (no licence)', async () => refusal(409, 'conflict', 'radio_refused', 'no licence')],
   ])('says %s', async (words, failure) => {
@@ -276,6 +277,15 @@ describe('the address book', () => {
     expect(question.value?.text).toContain('PDT:7099999（未登记使用人）')
     await reply(true)
     expect(sent).toEqual([{ path: '/radios/PDT/7099999/stun' }])
+  })
+
+  it('closes the list of radios without an owner when one is called', async () => {
+    served['/radios'] = { items: [stranger] }
+    await mount(UnownedRadios)
+    await click('unowned-open')
+    await click('radio-call')
+    expect(sent).toEqual([{ path: '/calls', body: { digits: 'PDT:7099999', floor: true } }])
+    expect(document.querySelector('[role=dialog]')).toBeNull()
   })
 
   it('has the radios in the import’s template and words', () => {
