@@ -139,8 +139,9 @@ export const useCalls = defineStore('calls', () => {
     syncMicrophone()
     syncKey()
   }
+  /** Of several half-duplex calls, the latest has the talk key. */
   function syncKey(): void {
-    aimKey(list.value.find((c) => mine(c) && c.state === 'answered' && c.floor && joined.has(c.id))?.talk)
+    aimKey(list.value.filter((c) => mine(c) && c.state === 'answered' && c.floor && joined.has(c.id)).at(-1)?.talk)
   }
   /**
    * Unmutes for a new caller, unless an earlier call is still connected or on hold. A call that is joined again

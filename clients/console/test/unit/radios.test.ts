@@ -219,6 +219,10 @@ describe('a private call', () => {
     expect(floor.openLine).toBe(false)
     expect(await keyAfter('held')).toEqual(['10011'])
     expect(await keyAfter('answered')).toEqual(['call:c'])
+    served['/calls'] = { items: [call, { ...call, id: 'd', talk: 'call:d' }].map((c) => ({ ...c, state: 'answered' })) }
+    await calls.load()
+    expect(floor.selected).toEqual(['call:d'])
+    expect(await keyAfter('answered')).toEqual(['call:c'])
     expect(await keyAfter()).toEqual(['10011']) // it has ended while the link was down
     await keyAfter('answered')
     floor.select('10012', true, true)
