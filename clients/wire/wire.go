@@ -46,7 +46,7 @@ type Me struct {
 	Unit state.Unit `json:"unit"` // the unit that it acts as
 	// Rights are those of package identity. Each is one of: talk_anywhere, break_in, force_clear, monitor, patch,
 	// admit_call, dial_out, warn, replay_all, export, admin_objects, admin_users, read_audit, see_status,
-	// exercise, plans, steer.
+	// exercise, plans, steer, stun.
 	Rights   []string        `json:"rights"`
 	Position *state.Position `json:"position,omitempty"` // the dispatch position that the user has taken
 

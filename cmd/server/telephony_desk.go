@@ -40,8 +40,9 @@ func (d siteCalls) Place(ctx context.Context, id fusion.ID, by api.Actor, p wire
 		call.To = entry
 	}
 	radios := d.telephony.equipment.fleet
-	if system, number := state.Radio(input.Compact(call.Digits)).Parts(); radios.Named(system) != "" {
-		return d.callRadio(ctx, by, call, radios.Named(system), number)
+	radio := state.Radio(input.Compact(call.Digits))
+	if system, number := radio.Parts(); system != "" && radio.Check() == nil {
+		return d.callRadio(ctx, by, call, cmp.Or(radios.Named(system), system), number)
 	}
 	if call.Digits != "" && call.Trunk == "" {
 		call.Trunk = d.telephony.chooseTrunk(call)

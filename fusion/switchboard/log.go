@@ -99,5 +99,8 @@ func callsBack(r, m state.CallRecord) bool {
 	if i := strings.LastIndexByte(digits, '<'); i >= 0 {
 		digits = strings.TrimSuffix(digits[i+1:], ">")
 	}
+	if strings.Contains(digits+r.ToDigits, ":") { // a radio, whose digits may be a telephone's too
+		return state.Radio(digits).Key() == state.Radio(r.ToDigits).Key()
+	}
 	return len(digits) >= minCallerDigits && strings.HasSuffix(r.ToDigits, digits)
 }

@@ -20,6 +20,8 @@ func TestAMissedCallIsReturnedByCallingWhoMadeIt(t *testing.T) {
 		{"an exercise's call", state.CallRecord{To: 10801, Exercise: "防汛"}, state.CallRecord{From: 10801}, false},
 		{"an outside number", state.CallRecord{ToDigits: "913800000000"}, state.CallRecord{Outside: true, FromName: "李四 <13800000000>"}, true},
 		{"an outside number without a name", state.CallRecord{ToDigits: "13800000000"}, state.CallRecord{Outside: true, FromName: "13800000000"}, true},
+		{"a radio", state.CallRecord{ToDigits: "PDT:7012345"}, state.CallRecord{Outside: true, FromName: "李四 <PDT:07012345>"}, true},
+		{"a radio with a telephone's digits", state.CallRecord{ToDigits: "PDT:7012345"}, state.CallRecord{Outside: true, FromName: "7012345"}, false},
 		{"a caller who showed no number", state.CallRecord{ToDigits: "13800000000"}, state.CallRecord{Outside: true}, false},
 	} {
 		if got := callsBack(c.back, c.missed); got != c.want {

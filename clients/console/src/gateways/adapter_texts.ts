@@ -26,6 +26,7 @@ export const zh = {
     bad_line: '不符合协议的内容', not_stored: '未能保存',
     line_not_taken: '程序来不及读取', log_line_left_out: '日志过多，已略去', unknown_peer: '陌生地址的数据包',
     unknown_handset: '陌生手持机的位置', unknown_talkgroup: '未配置的通话组', missed_call: '未能接入的单呼',
+    out_of_reach: '因电台关机未发出的短信',
     wrong_token: '令牌错误', needs_tls: '未用 TLS 的连接', needs_upgrade: '缺少 Upgrade 头的连接',
   },
 }
@@ -59,6 +60,7 @@ export const en: typeof zh = {
     line_not_taken: 'not read by the program', log_line_left_out: 'left out of the log',
     unknown_peer: 'packets of strangers', unknown_handset: 'places of strangers',
     unknown_talkgroup: 'unknown talkgroups', missed_call: 'private calls not taken', wrong_token: 'wrong tokens',
+    out_of_reach: 'texts for radios that are off',
     needs_tls: 'connections without TLS', needs_upgrade: 'connections without Upgrade',
   },
 }

@@ -8,6 +8,7 @@ export const zh = {
   },
   why: {
     bridge_gone: '网桥地址上没有程序在接收', card_busy: '卡正忙，暂时读不出收到的短信',
+    group_missing: '配置里写的通话组本站没有，电台讲话无人能听到',
     channel_blocked: '信道被一个信号持续占用，已超过一分钟',
     repeater_moving: '中继台换了地址，原地址没有动静后即可登录',
     old_sentences: '终端用北斗二号协议上报，卡的等级不明：请改用北斗三号协议，或在配置中填写 bits',
@@ -30,6 +31,7 @@ export const en: typeof zh = {
   },
   why: {
     bridge_gone: 'Nothing listens at the bridge’s address',
+    group_missing: 'This site lacks a group that its configuration names, so nobody hears its radios',
     channel_blocked: 'A signal has blocked the channel for over a minute',
     card_busy: 'The card is busy, so received texts can’t be read yet',
     repeater_moving: 'The repeater has a new address, and is let in when the old one stays silent',

@@ -17,6 +17,7 @@ const known: [RegExp, string][] = [
   [/^the radio gateway's trunk/, 'line_no_trunk'], [/^the limit of calls/, 'line_full'],
   [/^no sound comes from the radio gateway/, 'line_no_sound'],
   [/^the radio gateway has put/, 'line_held'], [/^a signal has blocked/, 'channel_blocked'],
+  [/^the channel .* is for the group/, 'group_missing'],
   [/^the bundle node doesn't answer/, 'dtn_silent'], [/^the bundle node closes/, 'dtn_closed'], [/^the bundle node speaks another version/, 'dtn_version'],
   [/^the bundle node has no TLS/, 'dtn_no_tls'], [/^TLS with the bundle node/, 'dtn_tls'],
   [/^the bundle node isn't/, 'dtn_other'], [/^what answers isn't a TCPCL/, 'dtn_foreign'], [/^no bundle node listens/, 'dtn_nobody'],
