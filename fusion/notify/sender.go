@@ -61,6 +61,7 @@ type Sender struct {
 	terminals    *terminals
 	texterList   atomic.Pointer[[]Texter]
 	asyncCommits jobs.Group // findings that gateways report by callbacks
+	numberPauses sync.Map   // the last NumberPause, by gateway
 	wakeRounds   chan struct{}
 	wakeLister   chan struct{}
 	stale        atomic.Bool // a notice itself or the set of field terminals has changed

@@ -76,6 +76,33 @@ func TestEachOfALongListGetsOneTextAlthoughTheModemRefusesHalf(t *testing.T) {
 	})
 }
 
+func TestANumberAtItsLimitWaitsTheOperatorsPause(t *testing.T) {
+	for _, pause := range []time.Duration{30 * time.Second, time.Minute} {
+		bubble.Test(t, func(t *testing.T) {
+			s := newCounty(t)
+			for i := range fusion.Number(12) {
+				s.addPerson(state.Contact{Unit: 10001 + i})
+			}
+			s.onText = func(_ string, x notify.Text) error {
+				if x.To != mobile(10012) && time.Since(s.began) < pause {
+					return fusion.E(fusion.BadRequest, notify.NumberLimited, "%v", notify.NumberPause(pause))
+				}
+				return nil
+			}
+			s.start("a", "sms")
+			id := s.warn(warning.Blue)
+			s.runUntil(pause - time.Second)
+			if sent := s.sent("sms", ""); len(sent) != 1 {
+				t.Errorf("within %v: %v, want only the number without a limit", pause, sent)
+			}
+			s.runUntil(pause + 5*time.Second)
+			if r := s.recipient(id, 10001); len(s.sent("sms", "")) != 12 || r.Texts != 2 {
+				t.Errorf("after %v: %d texts, and %d tries for one number", pause, len(s.sent("sms", "")), r.Texts)
+			}
+		})
+	}
+}
+
 func TestAGatewayThatIsCutOffUsesUpNoTries(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newCounty(t)

@@ -3,6 +3,7 @@ package notify
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -21,6 +22,25 @@ const (
 
 // ErrTooSlow is the cause with which a text's context ends when another gateway takes over.
 var ErrTooSlow = fusion.E(fusion.Busy, "text_too_slow", "the gateway hasn't taken the text in %v", textPatience)
+
+// NumberLimited is the reason of a Texter's error if a number has got too many texts lately. Only that number's text
+// waits, for the NumberPause that is the error's cause.
+const NumberLimited = "sms_number_limit"
+
+// NumberPause is how long an operator takes no further text for a number.
+type NumberPause time.Duration
+
+func (p NumberPause) Error() string {
+	return fmt.Sprintf("the number waits %.0f s", time.Duration(p).Seconds())
+}
+
+// numberPause returns a gateway's NumberPause. If another node has met the limit, it is taken to be a minute.
+func (s *Sender) numberPause(gateway string) time.Duration {
+	if pause, ok := s.numberPauses.Load(gateway); ok {
+		return pause.(time.Duration)
+	}
+	return time.Minute
+}
 
 // gateway is the state of a Texter at this node. Sender.mu guards it.
 type gateway struct {

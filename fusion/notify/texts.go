@@ -45,6 +45,8 @@ func (s *Sender) textDue(p *person) (time.Time, bool) {
 		return p.listedAt.Add(s.cfg.PageWait), true
 	case neverTexted:
 		return p.listedAt, true
+	case last.Outcome == state.AttemptFailed && last.Reason == NumberLimited:
+		return last.ended.Add(max(s.numberPause(last.Via), textPause(tries))), true
 	case last.Outcome == state.AttemptFailed || last.Outcome == state.AttemptPostponed || last.Outcome == state.AttemptInterrupted:
 		return last.ended.Add(textPause(tries)), true
 	}
@@ -235,7 +237,11 @@ func (s *Sender) sendText(ctx context.Context, a *attempt, t plannedText) {
 		err := s.sendOrWithdraw(ctx, a.notice.ID, t)
 		r := resultOf(state.AttemptSent, err)
 		atGateway := r.outcome
-		if errors.Is(err, ErrCut) { // the gateway works, and mustn't be slowed down
+		pause, limited := errors.AsType[NumberPause](err)
+		if limited {
+			s.numberPauses.Store(a.via, time.Duration(pause))
+		}
+		if limited || errors.Is(err, ErrCut) { // the gateway works, and mustn't be slowed down
 			atGateway = state.AttemptSent
 		}
 		if r.reason == OutOfReach {

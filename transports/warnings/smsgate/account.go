@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/guantong-net/guantong/fusion/notify"
 )
@@ -29,6 +30,7 @@ type operator struct {
 	callback       CallbackSettings
 	meanings       map[string]string // of the codes that come without words
 	numberLimits   []string          // the codes for a number that has got too many texts
+	numberPause    time.Duration     // the shortest period of those limits
 	send           func(*Gateway, message, stamp) request
 	queues         func(*Gateway) ([]queue, error) // nil: reports and replies can't be pulled
 }

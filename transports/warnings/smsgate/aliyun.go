@@ -15,6 +15,7 @@ func aliyun() operator {
 	return operator{
 		url: "https://dysmsapi.aliyuncs.com", region: "cn-hangzhou", variableLength: 35,
 		send: aliyunSend, queues: aliyunQueues, numberLimits: []string{"isv.BUSINESS_LIMIT_CONTROL"},
+		numberPause: time.Minute,
 		answer: AnswerSettings{Status: "Code", Taken: []string{"OK"}, ID: "BizId", Words: "Message",
 			Later:    []string{"isp.SYSTEM_ERROR", "Throttling"},
 			NoCredit: []string{"isv.AMOUNT_NOT_ENOUGH", "isv.OUT_OF_SERVICE"}},

@@ -11,6 +11,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/input/xmlfile"
+	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/transports/httpgate"
 )
 
@@ -55,7 +56,8 @@ func (g *Gateway) checkAnswer(a httpgate.Answer, httpError error, ourID string) 
 	explanation = g.Client.Quote(explanation, g.secret, g.callbackToken)
 	switch {
 	case isOfFamily(status, g.operator.numberLimits):
-		return "", fusion.E(fusion.BadRequest, numberLimited, "%s answered: %s", g.Name(), explanation)
+		return "", fusion.E(fusion.BadRequest, notify.NumberLimited, "%s answered: %s; %v", g.Name(), explanation,
+			notify.NumberPause(g.operator.numberPause))
 	case isOfFamily(status, want.Later):
 		return "", fusion.E(fusion.Busy, "sms_later", "%s answered: %s", g.Name(), explanation)
 	case httpError == nil, status != "" && fusion.FaultOf(httpError) == fusion.BadRequest:
@@ -64,9 +66,6 @@ func (g *Gateway) checkAnswer(a httpgate.Answer, httpError error, ourID string) 
 	return "", fusion.E(fusion.FaultOf(httpError), fusion.ReasonOf(httpError), "%s answered %d %s: %s",
 		g.Client.Host(), a.Status, http.StatusText(a.Status), explanation)
 }
-
-// numberLimited says that a number has got too many texts lately. Only that number's text must wait.
-const numberLimited = "sms_number_limit"
 
 // isOfFamily reports whether a code is one of some, or begins with one and a dot, as Throttling.User does.
 func isOfFamily(code string, families []string) bool {

@@ -2,6 +2,7 @@ package smsgate
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -71,7 +72,8 @@ func TestNumbersAtTheirOwnLimitAreNoFaultOfTheGateway(t *testing.T) {
 		g := start(t, account(t, kind, serve(t, func(*http.Request) (int, string) { return 200, body })), nil)
 		for i := range 5 {
 			err := g.Send(t.Context(), notify.Text{To: fmt.Sprint("1390000000", i), Text: "撤离"})
-			if fusion.ReasonOf(err) != "sms_number_limit" || !g.State().Up {
+			pause := map[string]time.Duration{kindAliyun: time.Minute, kindTencent: 30 * time.Second}[kind]
+			if fusion.ReasonOf(err) != "sms_number_limit" || !errors.Is(err, notify.NumberPause(pause)) || !g.State().Up {
 				t.Fatalf("%s, number %d: %v, %+v", kind, i, err, g.State())
 			}
 		}

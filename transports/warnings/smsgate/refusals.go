@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify"
 )
 
 const (
@@ -43,7 +44,7 @@ func (r *refusals) concernsOnlyNumber(to string, err error, now time.Time) bool 
 		delete(r.byNumber, to)
 	}
 	if err == nil || fusion.ReasonOf(err) != "sms_refused" {
-		return err != nil && fusion.ReasonOf(err) == numberLimited
+		return err != nil && fusion.ReasonOf(err) == notify.NumberLimited
 	}
 	if r.byNumber == nil || len(r.byNumber) >= maxRemembered {
 		r.byNumber = make(map[string]refusal)

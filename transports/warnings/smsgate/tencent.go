@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"strconv"
+	"time"
 
 	"github.com/guantong-net/guantong/fusion/webservice"
 )
@@ -21,6 +22,7 @@ func tencent() operator {
 		},
 		numberLimits: []string{"LimitExceeded.PhoneNumberThirtySecondLimit", "LimitExceeded.PhoneNumberOneHourLimit",
 			"LimitExceeded.PhoneNumberDailyLimit", "LimitExceeded.PhoneNumberSameContentDailyLimit"},
+		numberPause: 30 * time.Second,
 		callback: CallbackSettings{ID: "sid|SerialNo", Status: "report_status|ReportStatus",
 			Delivered: []string{"SUCCESS"}, Words: "description|Description", From: "mobile|SubscriberNumber",
 			Text: "text|ReplyContent", ReplyID: "time|ReplyTime", Response: `{"result":0,"errmsg":"OK"}`},
