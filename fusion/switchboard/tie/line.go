@@ -3,6 +3,7 @@ package tie
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -35,6 +36,7 @@ type line struct {
 	number   uint64
 	far      switchboard.Caller
 	outgoing bool
+	over     atomic.Bool // it has ended; Lines reads this without mu
 
 	mu           sync.Mutex
 	in, out      *seal // in is nil until the other end is heard
@@ -97,6 +99,7 @@ func (l *line) Hang(cause switchboard.Cause) {
 		}
 	})
 	if isNews {
+		l.over.Store(true)
 		l.lines.cfg.Board.Ended(l, cause)
 	}
 }

@@ -19,10 +19,11 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice"
 )
 
-// Limits of the calls that other sites make to one node. Lines that have just ended count too.
+// Limits of the calls that a node takes from other sites. No other layer counts calls.
 const (
-	maxLines       = 512
-	maxLinesOfSite = 64
+	maxLines       = 512                // lines that have just ended count too
+	maxCallsOfSite = 64                 // in either direction
+	maxLinesOfSite = 2 * maxCallsOfSite // with those that have just ended, so that one site can't take all lines
 )
 
 // Network carries datagrams to other sites: an intersite.Bridge.
@@ -238,29 +239,39 @@ func (t *Lines) ring(r intersite.Routed, site Site, in *seal, st status) {
 		from.Digits = cmp.Or(fusion.Label(x.Digits, maxLabel), "anonymous")
 	}
 	l, err := t.newLine(r.From, site, from)
-	if err != nil || st.Phase == ended || !t.addIncoming(l, r.Line, in) {
+	if err != nil || st.Phase == ended {
 		return
 	}
-	l.take(st)
-	t.cfg.Board.Incoming(l, x.To.String())
+	switch added, full := t.addIncoming(l, r.Line, in); {
+	case added:
+		l.take(st)
+		t.cfg.Board.Incoming(l, x.To.String())
+	case full: // this answer needs no line here and no room on a link, and lets the caller leave a message
+		t.cfg.Network.Route(intersite.Routed{NoWay: true, From: t.cfg.Self, To: r.From, Line: r.Line})
+	}
 }
 
-// addIncoming returns false if there are too many lines, or the call has just come by another link.
-func (t *Lines) addIncoming(l *line, peer uint64, in *seal) bool {
+// addIncoming adds a line, unless there are too many or the call has just come by another link.
+func (t *Lines) addIncoming(l *line, peer uint64, in *seal) (added, full bool) {
 	l.meet(peer, in)
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	ofItsSite := 0
-	for far := range t.theirs {
-		if far.site == l.far.Site {
-			ofItsSite++
+	far := farEnd{l.far.Site, peer}
+	if t.theirs[far] != nil {
+		return false, false
+	}
+	lines, calls := 0, 0
+	for end, other := range t.theirs {
+		if end.site == far.site {
+			if lines++; !other.over.Load() {
+				calls++
+			}
 		}
 	}
-	far := farEnd{l.far.Site, peer}
-	if t.theirs[far] != nil || ofItsSite >= maxLinesOfSite || len(t.own) >= maxLines {
-		return false
+	if calls >= maxCallsOfSite || lines >= maxLinesOfSite || len(t.own) >= maxLines {
+		return false, true
 	}
 	t.own[l.number], t.theirs[far] = l, l
 	jobs.Poke(t.wake)
-	return true
+	return true, false
 }

@@ -176,3 +176,32 @@ func TestNobodyCallsInAnotherSitesName(t *testing.T) {
 		}
 	})
 }
+
+func TestACallBeyondTheLimitIsToldAtOnce(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		county, _, first := call(t, 0, 10101, "secret", "secret")
+		dial := func(calls int) (ring, told int) {
+			for range calls {
+				if _, err := county.Dial(20000, switchboard.Caller{Unit: 10101}); err != nil {
+					t.Fatal(err)
+				}
+			}
+			time.Sleep(600 * time.Millisecond) // a round trip
+			county.with(func() {
+				all := fmt.Sprint(county.events)
+				ring, told = strings.Count(all, "early true"), strings.Count(all, string(switchboard.NoWay))
+			})
+			return ring, told
+		}
+		if ring, told := dial(69); ring != 64 || told != 6 {
+			t.Errorf("of 70 calls %d ring, and %d are told", ring, told)
+		}
+		time.Sleep(time.Second)
+		first.Hang(switchboard.Normal)
+		time.Sleep(time.Second)
+		if ring, told := dial(1); ring != 65 || told != 6 {
+			t.Errorf("after one has hung up, %d have rung, and %d were told", ring, told)
+		}
+		time.Sleep(time.Second)
+	})
+}

@@ -69,7 +69,7 @@ func assignRungs(l bearer.Live, lastRung int, bursts []*demand) {
 		}
 		return cmp.Compare(a.arrival, b.arrival)
 	})
-	sendable := min(capacity(l, lastRung), len(bursts))
+	sendable := countSendable(l, lastRung, bursts)
 	for _, d := range bursts[sendable:] {
 		d.rung = notLive
 	}
@@ -83,7 +83,7 @@ func assignRungs(l bearer.Live, lastRung int, bursts []*demand) {
 		if !slices.ContainsFunc(bursts[:sendable], func(d *demand) bool { return d.isCall }) {
 			break
 		}
-		sendable-- // a call needs more than capacity has counted
+		sendable-- // a burst needs more than countSendable has counted
 		bursts[sendable].rung = notLive
 		for _, d := range bursts[:sendable] {
 			d.rung = d.best
@@ -91,7 +91,23 @@ func assignRungs(l bearer.Live, lastRung int, bursts []*demand) {
 	}
 }
 
-// maxStreams limits the bursts to a neighbour, whatever the link could carry.
+// countSendable returns how many of the first bursts fit on their lowest rungs.
+func countSendable(l bearer.Live, lastRung int, bursts []*demand) int {
+	left, streams := l.Rate-controlRate(l), 0
+	for i, d := range bursts {
+		if d.isCall {
+			left -= Rung(min(lastRung, int(worstRung))).cost(l)
+		} else {
+			left, streams = left-rungCost(l, lastRung), streams+1
+		}
+		if left < 0 || streams > maxStreams {
+			return i
+		}
+	}
+	return len(bursts)
+}
+
+// maxStreams limits the groups' bursts to a neighbour, whatever the link could carry. Calls don't count.
 const maxStreams = 64
 
 // stepDown lowers one of the least urgent bursts, and returns false if none can be lowered. The bursts must

@@ -45,8 +45,9 @@ func (r Rung) cost(l bearer.Live) int64 {
 }
 
 const (
-	callSilence     = 3 * time.Second // a call that has sent nothing for so long has ended, or goes another way
-	maxCallsOfASite = 16              // on one link, so that one site can't take all of it
+	callSilence = 3 * time.Second // a call that has sent nothing for so long has ended, or goes another way
+	// maxCalls only bounds a link's memory. The sites at a call's ends limit their calls, and tell the caller.
+	maxCalls = 1024
 )
 
 type callKey struct {
@@ -84,13 +85,7 @@ func (s *outbound) callOf(key callKey, now time.Time) *passingCall {
 		call.sentAt = now
 		return call
 	}
-	ofItsSite := 0
-	for other := range s.calls {
-		if other.from == key.from {
-			ofItsSite++
-		}
-	}
-	if ofItsSite == maxCallsOfASite || len(s.calls) == maxStreams {
+	if len(s.calls) == maxCalls {
 		return nil
 	}
 	s.burstCount++
