@@ -203,7 +203,7 @@ func (b *Bearer) dial(ctx context.Context, p transports.Peer) {
 			return
 		}
 		if err != nil && b.cfg.Failed != nil {
-			b.cfg.Failed(p.Site, fmt.Errorf("udp %s: %w", a, err))
+			b.cfg.Failed(p.Site, explain(ctx, a, err))
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 	"net"
 	"net/netip"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -23,6 +24,8 @@ type conditions struct {
 	loss      float64
 	duplicate float64 // chance that a datagram arrives twice
 	corrupt   float64 // chance that one of its bits is wrong
+	mtu       int     // longer IP packets are dropped; 0: none
+	minHello  int     // shorter first packets are ignored, as by release 0.4
 }
 
 // perfectLink is a link that loses nothing and keeps the order, even if the receiver is slow.
@@ -137,7 +140,9 @@ func (a *network) carry(from, to netip.AddrPort, data []byte) {
 		a.freeAt[to] = start.Add(time.Duration(float64(size*8) / float64(w.rate) * float64(time.Second)))
 		wait = a.freeAt[to].Sub(now)
 	}
-	if a.cut || a.rand.Float64() < w.loss {
+	const firstPacket = "H\x01\x00\x00\x00\x00\x00" // initial, and to no session
+	wrongSize := (w.mtu > 0 && size > w.mtu) || (len(data) < w.minHello && strings.HasPrefix(string(data), firstPacket))
+	if a.cut || wrongSize || a.rand.Float64() < w.loss {
 		return
 	}
 	if a.rand.Float64() < w.corrupt {
@@ -202,6 +207,11 @@ type pair struct {
 
 // inBubble connects two sites in virtual time. The forward direction is from site 1 to site 2.
 func inBubble(t *testing.T, seed uint64, forward, back conditions, test func(t *testing.T, p *pair)) {
+	withPackets(t, seed, 0, forward, back, test)
+}
+
+// withPackets is inBubble with a Config.Packet.
+func withPackets(t *testing.T, seed uint64, packet int, forward, back conditions, test func(t *testing.T, p *pair)) {
 	bubble.Test(t, func(t *testing.T) {
 		p := &pair{network: newNetwork(t, seed)}
 		p.sockets[0], p.sockets[1] = p.network.newSocket("10.0.0.1:7401", back), p.network.newSocket("10.0.0.2:7401", forward)
@@ -211,7 +221,7 @@ func inBubble(t *testing.T, seed uint64, forward, back conditions, test func(t *
 				up, down = back.rate, forward.rate
 			}
 			p.sites[i] = openSite(t, []fusionSite{1, 2}[i], newAuthority(t), s, s.address, func(c *vsat.Config) {
-				c.Up, c.Down, c.Every = up, down, 0
+				c.Up, c.Down, c.Every, c.Packet = up, down, 0, packet
 			})
 		}
 		p.sites[1].enrol(p.sites[0], false)

@@ -246,7 +246,7 @@ func (b *Bearer) handleHello(h hello, from netip.AddrPort, size int) {
 		return
 	}
 	// Only a padded initial packet may begin a handshake, and only while the bearer runs.
-	isPaddedInitial := h.to == 0 && h.kind == kindInitial && size >= minHelloSize
+	isPaddedInitial := h.to == 0 && h.kind == kindInitial && size >= shortHello
 	if !isPaddedInitial || b.ctx == nil || b.ctx.Err() != nil {
 		b.refused++
 		return

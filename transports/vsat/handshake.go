@@ -53,8 +53,10 @@ func (hs *handshake) run(ctx context.Context, first *hello) error {
 	}
 	defer func() { _ = tlsState.conn.Close() }()
 	tlsState.local, tlsState.remote = local, hs.from
+	tlsState.maxPacket, tlsState.short = hs.bearer.cfg.Packet, hs.bearer.cfg.Packet < longHello
 	hs.tls = tlsState
 	if first != nil {
+		hs.answerInKind(*first)
 		if _, err := tlsState.receive(*first); err != nil {
 			return err
 		}
@@ -63,6 +65,13 @@ func (hs *handshake) run(ctx context.Context, first *hello) error {
 }
 
 func (hs *handshake) outgoing() bool { return hs.wantSite != 0 }
+
+// answerInKind makes the dialled end answer short packets with short ones, since the path may carry no others.
+func (hs *handshake) answerInKind(h hello) {
+	if !hs.outgoing() && h.kind == kindInitial {
+		hs.tls.short = len(h.head)+len(h.body) < longHello
+	}
+}
 
 // exchangePackets sends and receives until the other end's first data packet confirms the session. Only the
 // dialling end repeats by timer. adopt makes the session the link to that node.
@@ -102,6 +111,7 @@ func (hs *handshake) exchangePackets(ctx context.Context) error {
 			pause = min(pause*3/2, maxHandshakeRetry)
 			timer.Reset(pause)
 			if hs.outgoing() {
+				hs.tls.short = !hs.tls.short // the path may drop long packets, and the other end short ones
 				if err := hs.sendFlight(always); err != nil {
 					return err
 				}
@@ -140,6 +150,7 @@ func (hs *handshake) receive(h hello, s *session) error {
 	if h.from != hs.tls.remote {
 		return nil
 	}
+	hs.answerInKind(h)
 	before := hs.tls.outputSize()
 	hadNewData, err := hs.tls.receive(h)
 	switch {

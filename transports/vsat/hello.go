@@ -22,11 +22,14 @@ const (
 	version         = 1
 	helloHeaderSize = 14 // mark, version, kind, to (4), from (4), number (2), length of the token
 	tokenSize       = 16
-	helloData       = 1100 // TLS octets in a packet
-	minHelloSize    = 1200 // first packets are padded to this size, so that forging an address doesn't pay
-	maxTLS          = 16 << 10
-	maxHeld         = 8 // packets that arrived before their keys
-	dataHeaderSize  = 4 // before the TLS octets in a body: offset (2), length (2)
+	// helloOverhead is what a packet has besides its TLS octets.
+	helloOverhead = helloHeaderSize + tokenSize + dataHeaderSize + tagSize
+	// A dialler pads its first packets, so that forging an address doesn't pay. Release 0.4 takes only longHello.
+	longHello, shortHello = 1200, minPacket
+
+	maxTLS         = 16 << 10
+	maxHeld        = 8 // packets that arrived before their keys
+	dataHeaderSize = 4 // before the TLS octets in a body: offset (2), length (2)
 )
 
 // The encryption levels of the handshake, as indexes of tlsHandshake.levels.
@@ -109,6 +112,8 @@ type tlsHandshake struct {
 	local, remote uint32
 	token         []byte
 	levels        [helloLevels]cryptoStream
+	maxPacket     int        // as configured
+	short         bool       // the next flight has packets of shortHello
 	sent          uint16     // packets
 	initial       *direction // the publicly known key
 	tx, rx        *direction // the keys of the handshake level
@@ -125,7 +130,7 @@ func newTLSHandshake(ctx context.Context, conf *tls.Config, client bool, ours pa
 	if err != nil {
 		return nil, err
 	}
-	e := &tlsHandshake{client: client, ours: ours, initial: initialKey}
+	e := &tlsHandshake{client: client, ours: ours, initial: initialKey, maxPacket: longHello}
 	q := &tls.QUICConfig{TLSConfig: conf}
 	if client {
 		e.conn = tls.QUICClient(q)
@@ -245,13 +250,20 @@ func (e *tlsHandshake) handlePacket(h hello) (hadNewData bool, err error) {
 	return true, e.events()
 }
 
+func (e *tlsHandshake) helloSize() int {
+	if e.short {
+		return shortHello
+	}
+	return longHello
+}
+
 // flight returns packets with all TLS data that this end has to send now.
 func (e *tlsHandshake) flight() (packets [][]byte, err error) {
 	for level := range helloLevels {
 		if e.client && level == initialLevel && e.done {
 			continue // the server has answered it
 		}
-		out := e.levels[level].out
+		out, helloData := e.levels[level].out, min(e.helloSize(), e.maxPacket)-helloOverhead
 		for offset := 0; offset < len(out); offset += helloData {
 			p, err := e.packet(level, offset, out[offset:min(len(out), offset+helloData)])
 			if err != nil {
@@ -274,7 +286,7 @@ func (e *tlsHandshake) packet(level, offset int, data []byte) ([]byte, error) {
 	key := e.initial
 	if level == handshakeLevel {
 		h.kind, key = kindHandshake, e.tx
-	} else if padding := minHelloSize - helloHeaderSize - len(h.token) - tagSize - len(body); e.client && padding > 0 {
+	} else if padding := e.helloSize() - helloHeaderSize - len(h.token) - tagSize - len(body); e.client && padding > 0 {
 		body = append(body, make([]byte, padding)...)
 	}
 	return key.seal(h.append(nil), body, uint64(e.sent))

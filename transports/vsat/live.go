@@ -118,7 +118,7 @@ func (s *session) liveProfile() bearer.Live {
 		pack *= 2
 	}
 	return bearer.Live{
-		Rate: max(rate/liveShare, min(rate*4/5, minLiveRate)), Size: min(liveSize, s.packet-liveOverhead-ackRoom),
+		Rate: max(rate/liveShare, min(rate*4/5, minLiveRate)), Size: min(liveSize, s.maxLength()-liveOverhead-ackRoom),
 		Pack: pack, Overhead: s.overhead + liveOverhead + (s.overhead+liveOverhead+usualLiveSize)/datagramsPerRepair,
 		Pictures: s.overhead + picturesOverhead,
 	}

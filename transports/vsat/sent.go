@@ -51,6 +51,7 @@ type sentPackets struct {
 	askedAt    time.Time // when a packet last asked for an acknowledgement
 	progressAt time.Time // when something was last acknowledged, or first asked for
 	backoff    int
+	sizes      sizeWatch
 
 	srtt, rttVar time.Duration // smoothed round trip and its variation (RFC 6298)
 	reorder      time.Duration // how much later than others a packet may arrive
@@ -122,6 +123,7 @@ func (f *sentPackets) arrived(now time.Time, packet *sentPacket) {
 	}
 	packet.state, f.progressAt, f.backoff = acked, now, 0
 	f.acknowledged++
+	f.sizes.arrived(packet)
 	for _, p := range packet.pieces {
 		p.acked = true
 	}
@@ -162,6 +164,7 @@ func (f *sentPackets) detectLosses(now time.Time, pieces []*piece) []*piece {
 			continue
 		}
 		packet.state = lost
+		f.sizes.lost(now, packet)
 		if packet.wantsAck {
 			f.awaitingAck--
 		}

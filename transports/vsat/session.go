@@ -69,6 +69,7 @@ type session struct {
 	resumedAt         time.Time // when something came back after an interruption
 	testWithLive      bool      // the next live datagram asks for an acknowledgement
 	ping              bool      // the next packet asks for an acknowledgement
+	shortProbe        bool      // it has at most minPacket, since long packets may be what gets lost
 	challengeResponse []byte
 	migration         migration
 	reason            string // why the session ended
@@ -302,7 +303,7 @@ func (s *session) pending() (n int) {
 
 // packetLength returns the present length of packets.
 func (s *session) packetLength() int {
-	return min(s.packet, max(minPacketLength, int(float64(s.rate.current)/8*maxPacketTime.Seconds())))
+	return min(s.maxLength(), max(minPacketLength, int(float64(s.rate.current)/8*maxPacketTime.Seconds())))
 }
 
 // minPacketLength is the least length that packetLength returns.
@@ -415,11 +416,11 @@ func (s *session) runTimers(now time.Time) {
 			if p := s.sentPackets.probe(); p != nil {
 				s.out[p.level].requeue(p)
 			}
-			s.ping = true
+			s.ping, s.shortProbe = true, true
 			s.stats.Probes++
 		}
 	}
-	if now.Sub(s.sentAt) >= s.keepAlive() {
+	if now.Sub(s.sentAt) >= s.keepAlive() || (s.sentPackets.sizes.trialIsDue(now) && !s.isSearching(now)) {
 		s.ping = true
 	}
 	// Rate tests alternate between a short packet with only a ping, and a ping added to the next live
@@ -450,7 +451,7 @@ func (s *session) isSearching(now time.Time) bool {
 // they are twice as long as usual while nothing comes back.
 func (s *session) searchLength(now time.Time) int {
 	if s.sentPackets.stalled(now) {
-		return min(s.packet, 2*s.packetLength())
+		return min(s.maxLength(), 2*s.packetLength())
 	}
 	return s.packetLength()
 }
@@ -478,9 +479,9 @@ func (s *session) build(now time.Time, buf []byte) ([]byte, netip.AddrPort) {
 		s.closesLeft--
 		b = append(append(b, chunkClose), fusion.Shorten(s.reason, maxReason)...)
 	} else {
-		padForSearch := s.ping && s.isSearching(now)
+		padTo := s.paddedLength(now)
 		b, pieces, wantsAck, to = s.fill(now, b)
-		if room := s.searchLength(now) - headerSize - tagSize; padForSearch && len(b) < room {
+		if room := padTo - headerSize - tagSize; len(b) < room {
 			// The padding (zeros) goes in front, because the last chunk may run to the end of the packet.
 			b = slices.Insert(b, 0, make([]byte, room-len(b))...)
 		}
@@ -511,10 +512,24 @@ func (s *session) build(now time.Time, buf []byte) ([]byte, netip.AddrPort) {
 	return packet, to
 }
 
+// paddedLength returns the length to which the next packet is padded as a test of the link, or 0.
+func (s *session) paddedLength(now time.Time) int {
+	switch {
+	case !s.ping || s.shortProbe:
+		return 0
+	case s.isSearching(now):
+		return s.searchLength(now)
+	}
+	return max(s.sentPackets.sizes.trial(now)-s.overhead, 0)
+}
+
 // fill adds chunks to a packet, the urgent ones first.
 func (s *session) fill(now time.Time, b []byte) (out []byte, pieces []*piece, wantsAck bool, to netip.AddrPort) {
 	to = s.to
 	room := s.packetLength() - headerSize - tagSize
+	if s.shortProbe {
+		room, s.shortProbe = min(room, minPacket-headerSize-tagSize), false
+	}
 	if isDue(s.arrivals.dueAt, now) && s.arrivals.count > 0 {
 		b = s.writeAck(now, b)
 	}
