@@ -54,6 +54,22 @@ type Call interface {
 	Facts() []Fact
 }
 
+// CheckedCall is a Call whose sound path can be checked. The server's calls are.
+type CheckedCall interface {
+	Call
+	// CheckPath returns what was found since its last call. It is called several times a second, and probes the
+	// device's port while nothing is sent.
+	CheckPath() SoundPath
+	// Hang ends the call. The line then gets a new one.
+	Hang()
+}
+
+// SoundPath says what is wrong with the way of a Call's sound.
+type SoundPath struct {
+	Rejected   bool // the network has rejected a packet of ours (ICMP)
+	Unreadable bool // a packet has come in a codec or with a key that wasn't agreed
+}
+
 // CallListener gets what a device sends. Its methods may be called concurrently, and must not block.
 type CallListener interface {
 	// Sound takes the sound of one packet, which is valid only during the call.

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/radio"
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/fusion/voice"
@@ -126,8 +127,11 @@ func startUSRP(t *testing.T, d radio.Deps) farRadio {
 
 // sipBox is a SIP radio gateway that answers each call at once.
 type sipBox struct {
-	serve    func(context.Context, transports.Call)
-	listener atomic.Value
+	serve            func(context.Context, transports.Call)
+	listener         atomic.Value
+	rejects, garbles atomic.Bool
+	hangUps          chan struct{}
+	calls            atomic.Int32
 }
 
 func (b *sipBox) Line(_ transports.LineTarget, serve func(context.Context, transports.Call)) transports.Line {
@@ -136,8 +140,25 @@ func (b *sipBox) Line(_ transports.LineTarget, serve func(context.Context, trans
 }
 
 func (b *sipBox) Run(ctx context.Context) error {
-	b.serve(ctx, b)
+	for ctx.Err() == nil {
+		call, end := context.WithCancel(ctx)
+		var serving sync.WaitGroup
+		b.calls.Add(1)
+		serving.Go(func() { b.serve(call, b) })
+		select {
+		case <-b.hangUps:
+		case <-ctx.Done():
+		}
+		end()
+		serving.Wait()
+	}
 	return nil
+}
+
+func (b *sipBox) Hang() { jobs.Poke(b.hangUps) }
+
+func (b *sipBox) CheckPath() transports.SoundPath {
+	return transports.SoundPath{Rejected: b.rejects.Load(), Unreadable: b.garbles.Load()}
 }
 
 func (b *sipBox) Listen(l transports.CallListener) { b.listener.Store(l) }
@@ -149,8 +170,9 @@ func (*sipBox) Held() bool                         { return false }
 func (*sipBox) Facts() []transports.Fact           { return nil }
 
 func sipRadio(t *testing.T, d radio.Deps, key sipradio.Keying) (transports.Gateway, *sipBox) {
-	box := &sipBox{}
-	g, err := sipradio.New(sipradio.Config{Name: "sip", Unit: 10870, Groups: []fusion.Number{radioGroup}, Key: key}, box, d)
+	box := &sipBox{hangUps: make(chan struct{}, 1)}
+	g, err := sipradio.New(sipradio.Config{Name: "sip", Unit: 10870, Groups: []fusion.Number{radioGroup}, Key: key,
+		Net: rand.Text()}, box, d)
 	runRadio(t, g, err)
 	return g, box
 }

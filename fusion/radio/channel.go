@@ -48,7 +48,8 @@ type Channel struct {
 	air  Air
 	id   fusion.ID // identifies the device, so that it hears a patch of several of its groups only once
 
-	txFailed atomic.Bool // the transmitter failed when it was last keyed
+	txFailed  atomic.Bool // the transmitter failed when it was last keyed
+	unreached atomic.Bool // see Reaches
 
 	mu            sync.Mutex
 	events        []event
@@ -106,6 +107,16 @@ func (c *Channel) EndQuietBursts(after time.Duration, end func()) {
 
 // Up says whether the gateway can carry speech. A new channel can't until Up(true).
 func (c *Channel) Up(on bool) { c.post(event{kind: onUp, on: on}) }
+
+// Reaches says whether what the gateway sends arrives at the radio. While it doesn't, the channel is no listener of
+// its groups, and its transmissions count as failed. They are still sent, since the fault may be over.
+func (c *Channel) Reaches(ok bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if changed := c.unreached.Swap(!ok) == ok; changed {
+		c.postLocked(event{kind: onReaches, on: ok})
+	}
+}
 
 // Carrier says that somebody talks on the radio side. It may be repeated when more is known about the talker.
 // A different talker needs Gone first.

@@ -30,7 +30,8 @@ func (l *leg) SingleStream() bool { return false }
 // Hears implements talk.Hearer. A channel doesn't count as a listener if it has no working transmitter, or
 // if it takes only speech of its own vocoder (OwnKind) and so misses most talkers.
 func (l *leg) Hears() bool {
-	return !l.channel.cfg.OwnKind && !l.channel.cfg.HearsOnly && !l.channel.txFailed.Load()
+	c := l.channel
+	return !c.cfg.OwnKind && !c.cfg.HearsOnly && !c.txFailed.Load() && !c.unreached.Load()
 }
 
 // Begin implements voice.Sink.
@@ -99,7 +100,8 @@ const (
 	onCarrier eventKind = iota
 	onRadioSpeech
 	onCarrierGone
-	onUp // uses on: the gateway can carry speech
+	onUp      // uses on: the gateway can carry speech
+	onReaches // uses on: what is sent arrives
 	onBurstBegin
 	onBurstSpeech
 	onBurstEnd

@@ -110,6 +110,9 @@ type Machine struct {
 	txDeadline   time.Time // like rxDeadline, for tx
 	unkeyedAt    time.Time // when we last stopped sending
 
+	unreached        bool // what is sent doesn't arrive
+	lastCountsAsSent bool // the present or last transmission
+
 	hangRoute int // the route that spoke last; it has the channel until hangUntil, for an answer
 	hangUntil time.Time
 

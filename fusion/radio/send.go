@@ -75,7 +75,11 @@ func (m *Machine) noteSilent(net string) {
 func (m *Machine) Keyed(now time.Time) []Action {
 	m.beginInput(now)
 	if m.tx == txKeying {
-		m.count.sent++
+		if m.lastCountsAsSent = !m.unreached; m.lastCountsAsSent {
+			m.count.sent++
+		} else {
+			m.count.failed++
+		}
 		if !m.alreadyKeyed {
 			m.leadEnds = now.Add(m.cfg.Lead)
 		}
@@ -86,6 +90,17 @@ func (m *Machine) Keyed(now time.Time) []Action {
 	}
 	m.chooseBurst()
 	return m.actions
+}
+
+// rejectionDelay is how long a gateway may take to learn that its packets are rejected.
+const rejectionDelay = 2 * time.Second
+
+// Reaches says whether what is sent arrives. If it no longer does, the transmission that has shown this has failed.
+func (m *Machine) Reaches(now time.Time, ok bool) {
+	m.unreached = !ok
+	if recent := m.tx != txOff || now.Sub(m.unkeyedAt) < rejectionDelay; !ok && recent && m.lastCountsAsSent {
+		m.count.sent, m.count.failed, m.lastCountsAsSent = m.count.sent-1, m.count.failed+1, false
+	}
 }
 
 // KeyLater says, after KeyUp, that the transmitter can't come on before a given time. Until then an emergency

@@ -61,6 +61,9 @@ func (c *Channel) handle(e *event) {
 		return
 	case onUp:
 		c.setInService(e.on)
+	case onReaches:
+		c.machine.Reaches(e.at, e.on)
+		defer c.tellGroups()
 	case onCarrier:
 		c.act(c.machine.Carrier(e.at, e.call))
 	case onCarrierGone:
@@ -120,9 +123,13 @@ func (c *Channel) reportToNets() {
 func (c *Channel) setTxWorks(on bool) {
 	failed := !on
 	failedBefore := c.txFailed.Swap(failed)
-	if failed == failedBefore {
-		return
+	if failed != failedBefore {
+		c.tellGroups()
 	}
+}
+
+// tellGroups makes the groups ask anew whether the channel hears them.
+func (c *Channel) tellGroups() {
 	for _, s := range c.seats {
 		if n, ok := s.(talk.Noticer); ok {
 			n.Notice()

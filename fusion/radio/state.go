@@ -38,3 +38,9 @@ type State struct {
 
 // InCall reports whether somebody talks. A stuck carrier doesn't count, since waiting for its end is in vain.
 func (s State) InCall() bool { return s.Sends != "" || (s.Heard != "" && !s.Stuck) }
+
+// AddCounts adds the counters of an earlier channel of the same radio.
+func (s *State) AddCounts(earlier State) {
+	s.Bursts, s.Refused, s.Sent = s.Bursts+earlier.Bursts, s.Refused+earlier.Refused, s.Sent+earlier.Sent
+	s.Failed, s.Echoes, s.Lost = s.Failed+earlier.Failed, s.Echoes+earlier.Echoes, s.Lost+earlier.Lost
+}

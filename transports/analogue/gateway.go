@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/jobs"
@@ -28,6 +29,7 @@ type Gateway struct {
 	created time.Time
 	// soundTimeout is how long sound may be missing before a received signal counts as over.
 	soundTimeout time.Duration
+	soundMissing atomic.Bool // nothing has come for maxMissed times as long
 
 	mu      sync.Mutex
 	devices *devices // the open devices; nil while some are missing
@@ -39,7 +41,8 @@ type Gateway struct {
 	dropped uint64        // frames that the sound card did not take
 	trial   chan<- sample // receives samples while Test runs; otherwise nil
 
-	squelchOpen bool // the channel has been told of a signal
+	squelchOpen   bool // the channel has been told of a signal
+	droppedInARow int
 }
 
 const (
@@ -49,6 +52,7 @@ const (
 	idleRelease  = 2 * time.Second
 	soundTimeout = 2 * time.Second
 	maxMissed    = 5  // times in a row that sound is missing before a command is started again
+	maxDropped   = 75 // frames in a row that the sound card doesn't take before that is a fault
 	unknownBars  = -1 // see transports.GatewayState.Bars
 )
 
@@ -139,8 +143,14 @@ func (g *Gateway) State() transports.GatewayState {
 	if g.up {
 		s.Signal = fmt.Sprintf("%.0f dBm0", g.meter.shown)
 	}
-	if why := g.key.Fault(); g.up && why != "" {
-		s.Fault, s.Why = transports.FaultTransmitter, why
+	switch keyFault := g.key.Fault(); {
+	case !g.up:
+	case keyFault != "":
+		s.Fault, s.Why = transports.FaultTransmitter, keyFault
+	case g.droppedInARow >= maxDropped:
+		s.Fault, s.Why = transports.FaultTransmitter, "our sound isn't taken: check the sound card and play"
+	case g.soundMissing.Load():
+		s.Fault, s.Why = transports.FaultNoAnswer, "no sound comes, not even silence: check the sound card and record"
 	}
 	for reason, n := range map[string]uint64{"clipped": g.meter.clipped, "sound_dropped": g.dropped} {
 		if n > 0 {

@@ -297,7 +297,7 @@ func TestMissingSoundEndsTheSignal(t *testing.T) {
 		p.Arrived = time.Now()
 		e.seat.Push(&p)
 		p.Seq, p.Time, p.Marker = p.Seq+1, p.Time+codec.FrameSamples, false
-		return g.State().Channels[0].Sent == 1
+		return g.State().Channels[0].Sends != ""
 	})
 }
 

@@ -153,6 +153,7 @@ func (g *Gateway) listen(ctx context.Context, s *devices) error {
 		err := s.nextFrame(ctx, sound, g.soundTimeout, &pcm)
 		if errors.Is(err, os.ErrDeadlineExceeded) {
 			missed++
+			g.soundMissing.Store(missed >= maxMissed)
 			// Only a command can hang. A file may be a FIFO without a writer. The error closes all devices,
 			// so it waits until nobody's speech is being transmitted.
 			fromCommand := s.in.stopCommand != nil
@@ -165,6 +166,7 @@ func (g *Gateway) listen(ctx context.Context, s *devices) error {
 			return err
 		}
 		missed = 0
+		g.soundMissing.Store(false)
 		clipped := amplify(pcm[:], factor)
 		heard, err := s.squelch.detect(&pcm)
 		if err != nil {
@@ -243,16 +245,22 @@ func (g *Gateway) write(s *devices, b []byte) {
 	// Regular files have no deadline and don't block.
 	_ = s.out.SetWriteDeadline(time.Now().Add(frameTime / 2))
 	_, err := s.out.Write(b)
-	if err == nil {
-		return
-	}
-	g.mu.Lock()
-	g.dropped++
-	g.mu.Unlock()
-	if !errors.Is(err, os.ErrDeadlineExceeded) {
+	g.noteWrite(err == nil)
+	if err != nil && !errors.Is(err, os.ErrDeadlineExceeded) {
 		s.playErr.Store(&err)
 		_ = s.in.SetReadDeadline(time.Now()) // ends listen
 	}
+}
+
+func (g *Gateway) noteWrite(taken bool) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if taken {
+		g.droppedInARow = 0
+	} else {
+		g.dropped, g.droppedInARow = g.dropped+1, g.droppedInARow+1
+	}
+	g.channel.Reaches(g.droppedInARow < maxDropped)
 }
 
 // Key implements radio.Air.

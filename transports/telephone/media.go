@@ -36,6 +36,7 @@ type media struct {
 	epoch        time.Time
 	lastReceived atomic.Int64 // time of the last RTP or RTCP, in ns since epoch
 	lastSent     atomic.Int64 // time of the last RTP sent, in ns since epoch
+	unreadable   atomic.Bool  // sound has come that can't be decoded; a standing call resets it
 
 	mu         sync.Mutex // guards everything below, and keeps the socket open while it sends
 	closed     bool
@@ -208,7 +209,10 @@ func (m *media) readRTP() {
 		if errors.Is(err, net.ErrClosed) {
 			return
 		}
-		if err != nil { // an ICMP error for a packet that we sent
+		if isRejection(err) { // of a packet that we sent
+			continue
+		}
+		if err != nil {
 			failures++
 			continue
 		}
@@ -230,11 +234,12 @@ func (m *media) handleDatagram(b []byte, src netip.AddrPort, p *voice.Packet) {
 		m.handleRTCP(b)
 		return
 	}
+	looksLikeSound := mayBeSound(b)
 	if m.srtpIn != nil {
 		var err error
 		if b, err = m.srtpIn.open(b); err != nil {
 			m.mu.Unlock()
-			m.counters.BadRTP.Add(1)
+			m.countBad(looksLikeSound)
 			return
 		}
 	}
@@ -243,7 +248,7 @@ func (m *media) handleDatagram(b []byte, src netip.AddrPort, p *voice.Packet) {
 	knownType := isAgreedType || packet.pt == comfortNoise
 	if !ok || len(packet.payload) > codec.MaxPayload || !knownType {
 		m.mu.Unlock()
-		m.counters.BadRTP.Add(1)
+		m.countBad(looksLikeSound)
 		return
 	}
 	now := m.now()
@@ -274,6 +279,13 @@ func (m *media) handleDatagram(b []byte, src netip.AddrPort, p *voice.Packet) {
 		if m.splicer.Splice(p, packet.ssrc) {
 			m.sink.audio(p)
 		}
+	}
+}
+
+func (m *media) countBad(looksLikeSound bool) {
+	m.counters.BadRTP.Add(1)
+	if looksLikeSound {
+		m.unreadable.Store(true)
 	}
 }
 

@@ -21,6 +21,7 @@ type standingCall struct {
 	ended    chan struct{}
 	cause    switchboard.Cause // set before ended is closed
 	listener atomic.Pointer[transports.CallListener]
+	probedAt int64 // as media.lastSent; guarded by media.mu
 
 	sendMu sync.Mutex
 	out    soundSender

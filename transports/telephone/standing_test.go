@@ -3,6 +3,7 @@ package telephone
 import (
 	"fmt"
 	"net"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -165,4 +166,31 @@ func TestTheCallOfADeadProcessIsHungUp(t *testing.T) {
 	if ack := <-g.acks; bye.CallID().Value() != ack.CallID().Value() || bye.To().Value() != ack.To().Value() {
 		t.Errorf("the call was\n%s\nand the BYE is\n%s", ack, bye)
 	}
+}
+
+func TestAStandingCallFindsWhatIsWrongWithItsPath(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("only Linux reports rejected packets")
+	}
+	_, s, c, rtp := dialStanding(t, "8\r\n")
+	await := func(want transports.SoundPath) {
+		t.Helper()
+		for end := time.Now().Add(30 * time.Second); time.Now().Before(end); time.Sleep(frameTime) {
+			if c.CheckPath() == want {
+				return
+			}
+		}
+		t.Fatalf("waited in vain for %+v", want)
+	}
+	await(transports.SoundPath{})
+	_ = rtp.SetReadDeadline(time.Now().Add(30 * time.Second))
+	if n, err := rtp.Read(make([]byte, rtpMax)); n != 0 || err != nil {
+		t.Errorf("the probe has %d octets, and may key a transmitter: %v", n, err)
+	}
+	const g729 = 18
+	packet := append([]byte{0x80, g729}, make([]byte, 30)...)
+	_, _ = rtp.WriteToUDP(packet, &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: int(s.calls.all()[0].media.port)})
+	await(transports.SoundPath{Unreadable: true})
+	_ = rtp.Close()
+	await(transports.SoundPath{Rejected: true})
 }

@@ -124,7 +124,9 @@ func (g *Gateway) State() transports.GatewayState {
 		Channels: []radio.State{g.channel.State()}, Bad: maps.Clone(g.receiver.bad),
 	}
 	s.Fault, s.Why = g.health.fault()
-	s.Up = s.Fault == ""
+	if s.Up = s.Fault == ""; s.Up {
+		g.receiver.ear.ShowSound(&s, "set the bridge to USRP with 16-bit PCM at 8 kHz, in packets of 20 ms")
+	}
 	s.Facts = []transports.Fact{{Name: "net", Value: s.Channels[0].Nets[0]}}
 	if g.stranger.IsValid() {
 		s.Facts = append(s.Facts, transports.Fact{Name: "refused_address", Value: g.stranger.String()})

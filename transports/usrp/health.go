@@ -39,6 +39,7 @@ func (g *Gateway) updateHealth(change func(*health)) {
 	defer g.mu.Unlock()
 	before, whyBefore := g.health.fault()
 	change(&g.health)
+	g.channel.Reaches(!g.health.rejected)
 	fault, why := g.health.fault()
 	if (fault == "") != (before == "") {
 		g.health.since = time.Now()

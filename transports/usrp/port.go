@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/capture"
 )
 
@@ -28,8 +29,9 @@ type port struct {
 }
 
 func (p *port) open(ctx context.Context, address string) error {
-	conn, err := (&net.ListenConfig{Control: reportRejections}).ListenPacket(ctx, "udp", address)
+	conn, err := (&net.ListenConfig{}).ListenPacket(ctx, "udp", address)
 	if err == nil {
+		transports.KeepRejections(conn.(*net.UDPConn))
 		_ = conn.(*net.UDPConn).SetReadBuffer(readBuffer) // it works with the default size too
 		p.conn.Store(conn.(*net.UDPConn))
 	}
@@ -67,6 +69,6 @@ func (p *port) write(b []byte) {
 func (p *port) failed(conn *net.UDPConn, err error) {
 	if !errors.Is(err, os.ErrDeadlineExceeded) {
 		p.rejected.Store(true)
-		forgetRejections(conn)
+		transports.TakeRejections(conn)
 	}
 }

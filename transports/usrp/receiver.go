@@ -7,6 +7,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/radio"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 	"github.com/guantong-net/guantong/fusion/voice/dsp"
+	"github.com/guantong-net/guantong/transports"
 )
 
 const (
@@ -37,6 +38,7 @@ type listener interface {
 type receiver struct {
 	channel listener
 	bad     map[string]uint64
+	ear     transports.Ear
 	meter   *meter // nil unless a test runs
 
 	sequence uint32
@@ -60,7 +62,7 @@ func newReceiver(channel listener) *receiver {
 func (r *receiver) take(b []byte, now time.Time) {
 	p, ok := parse(b)
 	if !ok {
-		r.bad[malformed]++
+		r.cannotRead(malformed)
 		return
 	}
 	missing, isNew := r.follow(p.sequence, now)
@@ -70,7 +72,7 @@ func (r *receiver) take(b []byte, now time.Time) {
 	case p.kind == typeText:
 		r.name(p.body, now)
 	case p.kind == typeADPCM || p.kind == typeULaw:
-		r.bad[otherCodec]++
+		r.cannotRead(otherCodec)
 	case p.kind != typeVoice: // pings, DTMF and the like
 	case !p.keyed && r.talking:
 		r.end()
@@ -79,8 +81,13 @@ func (r *receiver) take(b []byte, now time.Time) {
 	case p.keyed && len(p.body) == bodySize:
 		r.speak(p.body, missing, now)
 	case p.keyed && len(p.body) > 0:
-		r.bad[malformed]++
+		r.cannotRead(malformed)
 	}
+}
+
+func (r *receiver) cannotRead(reason string) {
+	r.bad[reason]++
+	r.ear.Hear(nil)
 }
 
 // follow counts the packets that are missing before one. A bridge may give all packets one number, or begin each
@@ -117,6 +124,7 @@ func (r *receiver) name(body []byte, now time.Time) {
 func isSame(a, b radio.Call) bool { return a.Unit == b.Unit && (a.Unit != 0 || a.Name == b.Name) }
 
 func (r *receiver) speak(body []byte, missing int, now time.Time) {
+	r.ear.Understood()
 	if !r.talking {
 		if now.Sub(r.namedAt) > talkerLife {
 			r.talker = radio.Call{}

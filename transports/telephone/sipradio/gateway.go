@@ -5,16 +5,9 @@ import (
 	"fmt"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/guantong-net/guantong/fusion/radio"
 	"github.com/guantong-net/guantong/transports"
-)
-
-// A gateway with squelch: level sends all the time, so it is faulty when no sound has come for soundTimeout.
-const (
-	soundTimeout  = 10 * time.Second
-	noSoundAdvice = "check the firewall and telephone.announce; if the gateway suppresses silence, set squelch: packets"
 )
 
 // Gateway is one SIP radio gateway. It implements transports.Gateway.
@@ -22,7 +15,10 @@ type Gateway struct {
 	cfg  Config
 	deps radio.Deps
 	line transports.Line
-	idle radio.State // shown without a call
+	path soundPath
+
+	mu   sync.Mutex
+	idle radio.State // shown without a call; it has the counts of all earlier calls
 
 	session atomic.Pointer[session] // nil without a call at this node
 	testing sync.Mutex
@@ -66,20 +62,33 @@ func (g *Gateway) serve(ctx context.Context, call transports.Call) {
 	call.Listen(s.receiver)
 	s.transmitter.releaseOldKey()
 	g.session.Store(s)
-	defer g.session.Store(nil)
-	var filler sync.WaitGroup
-	defer filler.Wait()
-	filler.Go(func() { s.transmitter.fillPauses(ctx) })
+	defer g.endSession(s)
+	var workers sync.WaitGroup
+	defer workers.Wait()
+	workers.Go(func() { s.transmitter.fillPauses(ctx) })
+	if checked, ok := call.(transports.CheckedCall); ok {
+		workers.Go(func() { g.path.watch(ctx, s, checked) })
+	}
 	_ = s.channel.Run(ctx) // it returns nil when ctx ends
+}
+
+func (g *Gateway) endSession(s *session) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.session.Store(nil)
+	g.idle.AddCounts(s.channel.State())
 }
 
 // State implements transports.Gateway.
 func (g *Gateway) State() transports.GatewayState {
 	const unknownBars = -1
-	line, s := g.line.State(), g.session.Load()
+	line := g.line.State()
+	g.mu.Lock()
+	idle, s := g.idle, g.session.Load()
+	g.mu.Unlock()
 	st := transports.GatewayState{
 		Name: g.cfg.Name, Kind: gatewayKind, Port: "sip " + g.cfg.Unit.String(), Bars: unknownBars,
-		Up: line.Up, Since: line.Since, Fault: line.Fault, Why: line.Why, Channels: []radio.State{g.idle},
+		Up: line.Up, Since: line.Since, Fault: line.Fault, Why: line.Why, Channels: []radio.State{idle},
 		Facts: []transports.Fact{{Name: "net", Value: g.cfg.Net}, {Name: "key", Value: string(g.cfg.Key)},
 			{Name: "squelch", Value: string(g.cfg.Squelch)}},
 	}
@@ -93,12 +102,9 @@ func (g *Gateway) State() transports.GatewayState {
 		return st
 	}
 	st.Channels[0], st.Facts = s.channel.State(), append(st.Facts, s.call.Facts()...)
-	transmits := st.Channels[0].Sends != "" // a half-duplex gateway may pause meanwhile
-	switch {
-	case s.call.Held():
+	st.Channels[0].AddCounts(idle)
+	if g.path.show(&st, g.cfg.Squelch); s.call.Held() {
 		st.Fault, st.Why = transports.FaultTransmitter, errHeld.Error()
-	case g.cfg.Squelch == ByLevel && !transmits && s.receiver.withoutSound() > soundTimeout:
-		st.Fault, st.Why = transports.FaultNoAnswer, "no sound comes from the radio gateway: "+noSoundAdvice
 	}
 	return st
 }

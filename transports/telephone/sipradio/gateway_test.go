@@ -52,6 +52,9 @@ func (b *box) Listen(l transports.CallListener) { b.CallListener = l }
 func (b *box) Held() bool                       { return b.held.Load() }
 func (b *box) Facts() []transports.Fact         { return nil }
 
+func (b *box) CheckPath() transports.SoundPath { return transports.SoundPath{} }
+func (b *box) Hang()                           {}
+
 func (b *box) Press(key byte) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -2,6 +2,7 @@ package sipradio
 
 import (
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/voice/codec"
@@ -13,12 +14,12 @@ const muterFrames = 3
 
 // receiver finds the bursts in what the gateway sends. It implements transports.CallListener.
 type receiver struct {
-	hold time.Duration
+	hold     time.Duration
+	hadSound atomic.Bool // since the path was last checked; silence is sound too
 
 	mu      sync.Mutex
 	closed  bool
 	pause   *time.Timer // fires when packets stop before the channel knows of a burst
-	soundAt time.Time   // when sound last came, or the call began
 	muter   *tone.Muter // finds and removes DTMF tones; nil if keys mean nothing
 	tones   []tone.Event
 	pcm     []int16 // samples that don't fill a frame yet
@@ -31,7 +32,7 @@ type receiver struct {
 }
 
 func newReceiver(c Config, to channel) *receiver {
-	r := &receiver{hold: c.Hold, soundAt: time.Now(), keys: keyReader{cfg: c}, squelch: newSquelch(c),
+	r := &receiver{hold: c.Hold, keys: keyReader{cfg: c}, squelch: newSquelch(c),
 		burst: burst{channel: to, awaitsID: c.PTTID > 0}}
 	if c.Squelch == ByDTMF || c.PTTID > 0 {
 		r.muter = tone.NewMuter()
@@ -75,7 +76,7 @@ func (r *receiver) close() {
 func (r *receiver) Sound(pcm []int16) {
 	r.do(func() {
 		defer r.awaitPause(time.Duration(len(pcm)) * time.Second / codec.PCMRate)
-		r.soundAt = time.Now()
+		r.hadSound.Store(true)
 		r.feed(pcm)
 		for _, e := range r.tones {
 			if e.Begin {
@@ -83,12 +84,6 @@ func (r *receiver) Sound(pcm []int16) {
 			}
 		}
 	})
-}
-
-// withoutSound returns for how long no sound has come, not even silence.
-func (r *receiver) withoutSound() (d time.Duration) {
-	r.do(func() { d = time.Since(r.soundAt) })
-	return d
 }
 
 // Key implements transports.CallListener.

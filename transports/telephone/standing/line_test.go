@@ -28,7 +28,7 @@ type device struct {
 }
 
 type call struct {
-	transports.Call
+	transports.CheckedCall
 	device          *device
 	node            *node
 	dialog          string

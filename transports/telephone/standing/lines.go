@@ -24,14 +24,13 @@ type Exchange interface {
 
 // Call is a call of an Exchange. It ends by itself within seconds if the device dies or forgets it.
 type Call interface {
-	transports.Call
+	transports.CheckedCall
 	Answered() <-chan struct{}
 	Ended() <-chan struct{}
 	// Refused reports, after the end, whether the device has refused the call.
 	Refused() bool
 	// Dialog describes an answered call for HangUpLost. It is never empty.
 	Dialog() string
-	Hang()
 }
 
 // DialogFile keeps the dialogs of this node's calls across a crash, by unit. sealed.JSON implements it.
