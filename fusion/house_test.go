@@ -92,8 +92,9 @@ var owners = map[string][]string{
 	"github.com/bluenviron/gortsplib":   {"transports/camera/rtsp", "testbed/fake/ipcamera"},
 	"github.com/bluenviron/gohlslib":    {"clients/hls"},
 	"github.com/bluenviron/gortmplib":   {"transports/camera/rtmp"},
+	"github.com/asticode/go-astits":     {"transports/camera/srt"},
 	"github.com/datarhei/gosrt":         {"transports/camera/srt"},
-	"github.com/bluenviron/mediacommon": {"transports/camera", "fusion/video/recorder", "fusion/journal/mp4"},
+	"github.com/bluenviron/mediacommon": {"transports/camera", "fusion/video/frame", "fusion/video/recorder", "fusion/journal/mp4"},
 	"github.com/klauspost/reedsolomon":  {"fusion/video/remote", "fusion/relay/compact/post", "fusion/relay/thin"},
 
 	"software.sslmate.com/src/go-pkcs12": {"clients/tak"},

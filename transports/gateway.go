@@ -75,6 +75,8 @@ const (
 	FaultOverloaded  = "overloaded"   // it gets more than it can carry
 	FaultPaused      = "paused"       // its service wants no requests for a while
 	FaultNoPictures  = "no_pictures"  // a camera is connected, but what it sends can't be shown
+	FaultNoStream    = "no_stream"    // a camera should send pictures, but nothing comes
+	FaultNoIDR       = "no_idr"       // a camera's pictures are recorded, but browsers can't begin to show them
 	FaultMissedCall  = "missed_call"  // a call from outside couldn't be taken lately
 	FaultUnchecked   = "unchecked"    // its refusals can't be told from success
 	FaultBFrames     = "b_frames"     // a camera's pictures stutter in browsers

@@ -104,7 +104,7 @@ func (s *videoRoutes) askForSources(r *http.Request) error {
 func videoOf(i video.Info) wire.VideoSource {
 	w := wire.VideoSource{
 		ID: i.ID, Name: i.Name, Kind: string(i.Kind), Codec: i.Codec.String(), Unit: i.Unit, Groups: i.Groups, Site: i.Site, Place: i.Place,
-		Numbers: i.Numbers, Folder: i.Folder, Online: i.Online, SteeredBy: i.SteeredBy,
+		Numbers: i.Numbers, Folder: i.Folder, Online: i.Online, Fault: i.Flaw.String(), SteeredBy: i.SteeredBy,
 	}
 	for _, p := range []struct {
 		power video.Power

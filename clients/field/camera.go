@@ -175,19 +175,17 @@ func (c *camera) waitForStop(ctx context.Context, done <-chan struct{}, bps uint
 
 // read sends the command's pictures to the server as they come.
 func (c *camera) read(r io.Reader) {
-	packer := frame.NewPacker(video.H264)
-	var split frame.Splitter
+	fitter := frame.NewFitter(video.H264)
+	send := func(p *video.Packet) {
+		if _, out := c.target(); out != nil {
+			_ = out.Send(p) // a packet that can't be sent is lost, as on any path
+		}
+	}
 	began := time.Now()
 	b := make([]byte, 64<<10)
 	for {
 		n, err := r.Read(b)
-		split.Push(b[:n], func(data []byte) {
-			if _, out := c.target(); out != nil {
-				at := uint32(time.Since(began).Milliseconds() * (video.ClockRate / 1000))
-				// Packets that can't be sent are lost, as on any path.
-				packer.Pack(0, frame.Picture{Time: at, Data: data}, func(p *video.Packet) { _ = out.Send(p) })
-			}
-		})
+		fitter.Write(uint32(time.Since(began).Milliseconds()*(video.ClockRate/1000)), b[:n], send)
 		if err != nil {
 			return
 		}

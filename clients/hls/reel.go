@@ -2,6 +2,7 @@ package hls
 
 import (
 	"log/slog"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -17,6 +18,7 @@ import (
 const (
 	maxWaiting = 2048    // packets waiting to be packed
 	maxSegment = 8 << 20 // octets
+	minSegment = time.Second
 )
 
 // The types of the NAL units that hold parameter sets.
@@ -31,16 +33,18 @@ const (
 
 // packager packs one source into HLS segments for players. It watches the source like any viewer.
 type packager struct {
-	log          *slog.Logger
-	codec        video.Codec
-	packets      chan video.Packet
-	soundPackets chan video.Sound
-	watchDecided chan struct{} // closed when it is known whether the source can be watched
-	watchErr     error         // why it can't be watched
-	ready        chan struct{} // closed when mux is ready
-	done         chan struct{} // closed when the packager ends
-	endOnce      sync.Once
-	lastRequest  atomic.Int64 // Unix ns
+	log           *slog.Logger
+	codec         video.Codec
+	packets       chan video.Packet
+	soundPackets  chan video.Sound
+	watchDecided  chan struct{} // closed when it is known whether the source can be watched
+	watchErr      error         // why it can't be watched
+	ready         chan struct{} // closed when mux is ready
+	done          chan struct{} // closed when the packager ends
+	segmented     chan struct{} // closed when a second key frame has ended the first segment
+	endOnce       sync.Once
+	segmentedOnce sync.Once
+	lastRequest   atomic.Int64 // Unix ns
 
 	// Only run's goroutine uses these, except mux once ready is closed.
 	mux         *gohlslib.Muxer
@@ -54,6 +58,7 @@ func newPackager(log *slog.Logger) *packager {
 	return &packager{
 		log: log, packets: make(chan video.Packet, maxWaiting), soundPackets: make(chan video.Sound, maxWaiting),
 		watchDecided: make(chan struct{}), ready: make(chan struct{}), done: make(chan struct{}),
+		segmented: make(chan struct{}),
 	}
 }
 
@@ -183,6 +188,12 @@ func (pk *packager) pack(pic frame.Picture) error {
 	}
 	pk.pts += int64(int32(pic.Time - pk.lastRTPTime)) // int32 handles the wrap-around of RTP time
 	pk.lastRTPTime = pic.Time
+	if pic.Key {
+		nalUnits = markStart(pk.codec, nalUnits)
+		if pk.pts >= video.ClockRate*int64(minSegment/time.Second) {
+			pk.segmentedOnce.Do(func() { close(pk.segmented) })
+		}
+	}
 	// An error means that the picture doesn't fit after a loss or a jump in time. The next key frame repairs
 	// that.
 	if pk.codec == video.H265 {
@@ -192,6 +203,26 @@ func (pk *packager) pack(pic frame.Picture) error {
 	}
 	pk.fillSilence()
 	return nil
+}
+
+// markStart makes the library begin a segment with a picture where decoding can begin. It takes only key frames
+// for that, and H.264's recovery points that are right at once.
+func markStart(c video.Codec, units [][]byte) [][]byte {
+	const h265IDR, h265CRA, h264IDR = 19, 21, 5
+	mark := c.RecoveryUnit() // the picture's own message follows, and decoders take the later one
+	if c == video.H265 {
+		mark = []byte{h265IDR<<1 | 1, 0xf9, 0x80} // of layer 63, which decoders must ignore (ITU-T H.265 §7.4.2.2)
+	}
+	for i, unit := range units {
+		kind := unit[0] >> 1 & h265TypeMask
+		if c == video.H264 && unit[0]&h264TypeMask == h264IDR || c == video.H265 && kind >= h265IDR && kind <= h265CRA {
+			break
+		}
+		if c == video.H264 && c.Recovery(unit) == video.Gradual || c == video.H265 && kind < h265VPS {
+			return slices.Insert(units, i, mark)
+		}
+	}
+	return units
 }
 
 // startMuxer makes the muxer from a key frame, which contains the codec's parameters.
@@ -221,7 +252,7 @@ func (pk *packager) startMuxer(nalUnits [][]byte) error {
 	}
 	m := &gohlslib.Muxer{
 		Tracks: append([]*gohlslib.Track{pk.track}, pk.sound.newTracks()...), SegmentMaxSize: maxSegment,
-		OnEncodeError: func(error) {},
+		SegmentMinDuration: minSegment, OnEncodeError: func(error) {},
 	}
 	if err := m.Start(); err != nil {
 		return err

@@ -62,6 +62,15 @@ func (s *Server) Serve(w http.ResponseWriter, r *http.Request, source fusion.ID)
 	case <-wait.Done():
 		return errSilent
 	}
+	select {
+	case <-p.segmented: // until then the library has no playlist
+	case <-p.done:
+		return errSilent
+	case <-r.Context().Done():
+		return errSilent
+	case <-time.After(video.KeyFrameTimeout):
+		return errSilent
+	}
 	p.mux.Handle(w, r)
 	return nil
 }

@@ -19,7 +19,8 @@ type GatewayState struct {
 	Bars   int          `json:"bars"`             // signal strength, 0 to 5; -1: unknown
 	// Fault is unplugged, no_answer, refused, no_card, no_signal, transmitter (it can't transmit), stuck (a carrier
 	// blocks a channel), doubled (another device claims the same identity), wrong_device, misconfigured, overloaded,
-	// no_pictures, b_frames, missed_call, no_credit, low_credit, no_balance (the balance isn't known), no_replies
+	// no_stream (nothing comes from a camera), no_pictures (what comes can't be shown), no_idr (browsers can't show
+	// it), b_frames, missed_call, no_credit, low_credit, no_balance (the balance isn't known), no_replies
 	// (they can't be fetched), no_results (its listener is down), unchecked (its refusals can't be told from success),
 	// restarted (an adapter's program has lately ended or hung), misbehaves (it has lately broken the protocol) or
 	// not_sent (its last packet or text didn't leave). A service that wants no requests for a while has paused.

@@ -19,8 +19,11 @@ type VideoSource struct {
 	// its device's.
 	Numbers []string `json:"numbers,omitempty"`
 	Folder  string   `json:"folder,omitempty"` // path in its gateway's tree, separated by '/'
-	Online  bool     `json:"online"`           // it can be watched now
-	Powers  []string `json:"powers,omitempty"` // each is one of: steers, records, speaks, sounds, plays
+	Online  bool     `json:"online"`           // it is connected, and can be asked for pictures
+	// Fault is no_stream (nothing comes), no_pictures (what comes can't be shown), no_idr (it is recorded, but
+	// browsers can't show it) or b_frames (it stutters).
+	Fault  string   `json:"fault,omitempty"`
+	Powers []string `json:"powers,omitempty"` // each is one of: steers, records, speaks, sounds, plays
 	// SteeredBy is the user who is steering it. Nobody else can for some seconds.
 	SteeredBy string `json:"steered_by,omitempty"`
 }

@@ -32,6 +32,7 @@ type keyFrame struct {
 	data    []byte // all payloads in a row
 	codec   Codec
 	at      time.Time
+	flags   payloadFlags // of all its packets
 }
 
 // piece is a packet of a picture.
@@ -57,7 +58,6 @@ type layer struct {
 	key            *keyFrame    // the last complete key frame
 	partial        *keyFrame    // the key frame that is being collected
 	partialTime    uint32       // timestamp of the partial key frame
-	noPictureYet   bool         // the partial key frame has no coded picture yet
 	seen           bool         // a packet has arrived
 	next           uint16       // sequence number after the highest one so far
 	rate           meter
@@ -135,7 +135,7 @@ func (l *layer) collect(p *Packet, flags payloadFlags, now time.Time, gap bool) 
 		if flags&startsKey == 0 {
 			return
 		}
-		l.partial, l.partialTime, l.noPictureYet = l.newKeyFrame(now), p.Time, true
+		l.partial, l.partialTime = l.newKeyFrame(now), p.Time
 		l.partial.codec = p.Codec
 	}
 	k := l.partial
@@ -145,14 +145,22 @@ func (l *layer) collect(p *Packet, flags payloadFlags, now time.Time, gap bool) 
 	}
 	k.data = append(k.data, p.Payload...)
 	k.packets = append(k.packets, piece{seq: p.Seq, time: p.Time, marker: p.Marker, end: len(k.data)})
-	if flags&intra != 0 {
-		l.noPictureYet = false
-	}
+	k.flags |= flags
 	if p.Marker {
-		if !l.noPictureYet {
-			l.key = k
-		}
+		l.keep(k)
 		l.partial = nil
+	}
+}
+
+// keep makes a picture the kept key frame, if it can be shown alone. A recovery point doesn't replace a recent key
+// frame, since browsers can show only that.
+func (l *layer) keep(k *keyFrame) {
+	hasRecentKey := l.key != nil && l.key.flags&intra != 0 && k.at.Sub(l.key.at) < maxGOP
+	switch {
+	case k.flags&intra != 0, k.flags&atOnce != 0 && !hasRecentKey:
+		l.key = k
+	case k.flags&recovers != 0 && !hasRecentKey:
+		l.key = nil // it would grow old, and still be shown as the present
 	}
 }
 

@@ -9,6 +9,8 @@ const (
 	coded                              // part of any coded picture
 	// Part of a picture that no other picture needs, except ones that can be left out, too.
 	droppable
+	recovers // a recovery point
+	atOnce   // that point is Immediate
 )
 
 // Begins reports whether a payload begins a key frame or its parameter sets.
@@ -51,11 +53,11 @@ func flagsOfH264(p []byte) payloadFlags {
 	}
 	switch kind := p[0] & h264TypeMask; kind {
 	case h264STAPA:
-		return aggregate(p[1:], func(unit []byte) payloadFlags { return nalH264(unit[0]&h264TypeMask, unit[0], true) })
+		return aggregate(p[1:], func(unit []byte) payloadFlags { return nalH264(unit[0]&h264TypeMask, unit[0], true, unit[1:]) })
 	case h264FUA:
-		return nalH264(p[1]&h264TypeMask, p[0], p[1]&fuStartBit != 0)
+		return nalH264(p[1]&h264TypeMask, p[0], p[1]&fuStartBit != 0, p[2:])
 	default:
-		return nalH264(kind, p[0], true)
+		return nalH264(kind, p[0], true, p[1:])
 	}
 }
 
@@ -74,8 +76,10 @@ func aggregate(p []byte, flagsOfUnit func(unit []byte) payloadFlags) (flags payl
 }
 
 // nalH264 returns the flags for a unit's type. head is the octet with its nal_ref_idc.
-func nalH264(kind, head byte, first bool) payloadFlags {
+func nalH264(kind, head byte, first bool, body []byte) payloadFlags {
 	switch {
+	case kind == h264SEI && first:
+		return flagsOfSEI(body)
 	case kind == h264SPS || kind == h264PPS:
 		return startsKey
 	case kind == h264IDR && first:
@@ -88,6 +92,10 @@ func nalH264(kind, head byte, first bool) payloadFlags {
 		return coded
 	}
 	return 0
+}
+
+func flagsOfSEI(messages []byte) payloadFlags {
+	return [...]payloadFlags{Gradual: recovers, Immediate: recovers | atOnce}[recoveryIn(messages)]
 }
 
 // NAL unit types of H.265 (ITU-T H.265 table 7-1) and packet types of RFC 7798.
@@ -104,25 +112,27 @@ func flagsOfH265(p []byte) payloadFlags {
 	if len(p) < 3 {
 		return 0
 	}
-	kind, first := p[0]>>1&h265TypeMask, true
+	kind, first, body := p[0]>>1&h265TypeMask, true, p[2:]
 	switch kind {
 	case h265AP:
 		return aggregate(p[2:], func(unit []byte) payloadFlags {
 			if len(unit) < 2 {
 				return 0
 			}
-			return nalH265(unit[0]>>1&h265TypeMask, unit[1], true)
+			return nalH265(unit[0]>>1&h265TypeMask, unit[1], true, unit[2:])
 		})
 	case h265FU:
-		kind, first = p[2]&h265TypeMask, p[2]&fuStartBit != 0
+		kind, first, body = p[2]&h265TypeMask, p[2]&fuStartBit != 0, p[3:]
 	}
-	return nalH265(kind, p[1], first)
+	return nalH265(kind, p[1], first, body)
 }
 
 // nalH265 returns the flags for a unit's type. head is the octet with its sub-layer. Below 16, even types are
 // pictures that no other picture of their sub-layer needs.
-func nalH265(kind, head byte, first bool) payloadFlags {
+func nalH265(kind, head byte, first bool, body []byte) payloadFlags {
 	switch {
+	case kind == h265SEI && first:
+		return flagsOfSEI(body)
 	case kind >= h265VPS && kind <= h265PPS:
 		return startsKey
 	case kind >= h265BLA && kind <= h265CRA && first:

@@ -47,7 +47,7 @@ type Source struct {
 	running        bool
 	unwatchedSince time.Time // since when it has had no viewers
 	layers         [MaxLayers]layer
-	flaws          [MaxLayers]flawFinder
+	health         health
 	views          []*View
 	upstream       Shown       // for a source at another node or site (Borrowed): the step at which its pictures arrive
 	upstreamLayers int         // the largest layer requested from the other switch, plus 1; 0: none yet
@@ -89,6 +89,9 @@ func (s *Source) Info() Info {
 	defer s.mu.Unlock()
 	info := s.info
 	info.SteeredBy = s.holder()
+	if s.isJudged() {
+		info.Flaw = s.health.flaw
+	}
 	return info
 }
 
@@ -109,6 +112,7 @@ func (s *Source) Change(info Info) {
 			s.dropKept()
 		}
 		s.endAllViews("offline")
+		s.health = health{}
 	}
 	s.unlock()
 	s.videoSwitch.changed()
@@ -146,11 +150,19 @@ func (s *Source) dropKept() {
 	}
 }
 
+// CodecChanged is the reason for Fail after which viewers simply watch again.
+const CodecChanged = "codec_changed"
+
 // Fail ends all views because there are no pictures. reason is in snake_case. The next viewer starts the
 // origin again.
 func (s *Source) Fail(reason string) {
+	now := s.now()
 	s.mu.Lock()
 	defer s.unlock()
+	if s.shouldSend() && reason != CodecChanged && !s.health.flaw.Fatal() {
+		s.setFlaw(NothingComes, now)
+	}
+	s.health.dueSince = time.Time{}
 	s.endAllViews(reason)
 	s.running = false
 }
@@ -182,10 +194,13 @@ func (s *Source) Push(p *Packet) {
 	}
 	s.stats.packets.Add(1)
 	p.Codec = s.info.Codec
-	s.flaws[p.Layer].take(p)
 	l := &s.layers[p.Layer]
 	firstPacket := !l.seen
 	flags, verdict := l.take(s.info.Codec, p, now)
+	if s.health.dueSince.IsZero() {
+		s.judge(now) // so that this packet counts
+	}
+	s.health.take(p, flags, now)
 	if !s.running {
 		return // kept for the next viewer
 	}
@@ -298,6 +313,7 @@ func (s *Source) requestKeyFrame(layer uint8, now time.Time) bool {
 		return false
 	}
 	l.keyRequestedAt = now
+	s.health.needKeyFrame(now)
 	if _, timed := s.origin.(Timed); !timed { // a Timed origin ignores requests
 		l.keyRequests++
 	}
@@ -423,6 +439,7 @@ func (s *Source) tick(now time.Time) {
 	s.mu.Lock()
 	defer s.unlock()
 	s.expireSteering(now)
+	s.judge(now)
 	if !s.running {
 		return
 	}

@@ -66,6 +66,7 @@ type Info struct {
 	Online    bool   // it can be started
 	Powers    Power  // what it can do besides showing pictures
 	SteeredBy string // the user who steers it now, or empty
+	Flaw      Flaw   // what is wrong with its pictures; the switch finds that out, unless the source is Borrowed
 	// Passing says that this site only passes the source on. Switch.List and Switch.Source leave it out.
 	Passing bool
 }

@@ -12,36 +12,22 @@ import (
 	"github.com/guantong-net/guantong/transports"
 )
 
-// encoder sends whether or not anybody watches.
-type encoder struct{}
-
-func (encoder) Brought()           {}
-func (encoder) Start()             {}
-func (encoder) Stop()              {}
-func (encoder) KeyFrame(uint8)     {}
-func (encoder) Rate(uint8, uint64) {}
-
-func TestFlawsOfPicturesAreNamedWhileTheyLast(t *testing.T) {
-	src, err := video.New(video.Deps{}).Add(video.Info{ID: fusion.ID{1}, Codec: video.H264, Online: true}, encoder{})
+func TestBFramesAreNamedWhileTheyLast(t *testing.T) {
+	sw := video.New(video.Deps{})
+	src, err := sw.Add(video.Info{ID: fusion.ID{1}, Codec: video.H264, Online: true}, Unasked{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	var seq uint16
-	for _, c := range []struct {
-		payload, fault string
-		swap           uint16 // 1 swaps the times of each two pictures
-	}{
-		{"\x41\x9a\x00", transports.FaultBFrames, 1},
-		{"\x02\x01\xd0", transports.FaultNoPictures, 0},
-		{"\x41\x9a\x00", "", 0},
-	} {
+	for swap, fault := range []string{"", transports.FaultBFrames, ""} { // 1 swaps the times of each two pictures
 		for range 110 {
 			seq++
-			src.Push(&video.Packet{Seq: seq, Time: uint32(seq^c.swap) * 3600, Marker: true, Payload: []byte(c.payload)})
+			src.Push(&video.Packet{Seq: seq, Time: uint32(seq^uint16(swap%2)) * 3600, Marker: true, Payload: []byte{0x65, 0x88}})
 		}
+		sw.Tick()
 		st := transports.GatewayState{Up: true}
-		if ShowFlaws(&st, src); st.Fault != c.fault {
-			t.Errorf("%+v, want %q", st, c.fault)
+		if ShowFlaws(&st, src); st.Fault != fault {
+			t.Errorf("%+v, want %q", st, fault)
 		}
 	}
 }

@@ -22,8 +22,6 @@ const (
 	minBackoff           = time.Second // pause after a failure; it doubles with each further one
 	maxBackoff           = time.Minute
 	failuresUntilOffline = 2 // failures in a row before viewers are told
-	// After this long without a key frame the console shows a fault, since nobody can begin to watch.
-	keyFrameTimeout = 20 * time.Second
 )
 
 const unknownBars = -1 // see transports.GatewayState.Bars
@@ -59,8 +57,8 @@ func (t *Trouble) Unwrap() error { return t.Err }
 type Caller interface {
 	// Look asks the camera what it offers, without its pictures.
 	Look(ctx context.Context) (Found, error)
-	// Stream receives pictures until ctx ends or something fails. It calls begin once, before the first
-	// picture goes to the source, and ends if begin returns an error.
+	// Stream receives pictures until ctx ends or something fails. It calls begin before the first picture
+	// goes to the source and when its codecs change, and ends if begin returns an error.
 	Stream(ctx context.Context, begin func(Found) error) error
 }
 
@@ -86,16 +84,14 @@ type Pull struct {
 	retry       chan struct{}
 	smallStream *Second // the camera's smaller stream; nil if it has only one
 
-	mu           sync.Mutex
-	watched      bool
-	hangUp       context.CancelFunc // ends the running stream
-	up           bool
-	since        time.Time // when up last changed
-	trouble      *Trouble
-	found        Found
-	streaming    bool
-	lastKeyFrame time.Time // when the last key frame came, or the stream began
-	badInput     map[string]uint64
+	mu       sync.Mutex
+	watched  bool
+	hangUp   context.CancelFunc // ends the running stream
+	up       bool
+	since    time.Time // when up last changed
+	trouble  *Trouble
+	found    Found
+	badInput map[string]uint64
 }
 
 // NewPull makes a camera's gateway and adds its source to the switch.
@@ -159,14 +155,6 @@ func (p *Pull) Count(reason string, n uint64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.badInput[reason] += n
-}
-
-// KeySeen notes that a key frame came.
-func (p *Pull) KeySeen() {
-	now := p.cfg.Now()
-	p.mu.Lock()
-	p.lastKeyFrame = now
-	p.mu.Unlock()
 }
 
 // Run implements transports.Gateway.
@@ -288,7 +276,7 @@ func (p *Pull) streamOrProbe(ctx context.Context) error {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.hangUp, p.streaming = nil, false
+	p.hangUp = nil
 	if ctx.Err() != nil || errors.Is(err, errCodecChanged) {
 		return nil // no failure: the viewers have left, or applyFound has ended their views
 	}
@@ -302,7 +290,7 @@ var errCodecChanged = errors.New("camera: it is coded otherwise than before")
 func (p *Pull) applyFound(f Found, streaming bool) error {
 	f.Facts = SoundFacts(f.Facts, f.Sound, p.cfg.Ears)
 	p.mu.Lock()
-	p.found, p.streaming, p.lastKeyFrame = f, streaming, p.cfg.Now()
+	p.found = f
 	p.mu.Unlock()
 	info := p.source.Info()
 	oldCodec, oldPowers := info.Codec, info.Powers
@@ -321,7 +309,7 @@ func (p *Pull) applyFound(f Found, streaming bool) error {
 	p.mu.Lock()
 	p.watched = false
 	p.mu.Unlock()
-	p.source.Fail("codec_changed")
+	p.source.Fail(video.CodecChanged)
 	return errCodecChanged
 }
 
@@ -354,12 +342,11 @@ func (p *Pull) Name() string { return p.cfg.Name }
 // State implements transports.Gateway.
 func (p *Pull) State() transports.GatewayState {
 	st := p.connectionState()
-	ShowFlaws(&st, p.source)
+	ShowFlaw(&st, p.source)
 	return st
 }
 
 func (p *Pull) connectionState() transports.GatewayState {
-	now := p.cfg.Now()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	st := transports.GatewayState{
@@ -371,11 +358,8 @@ func (p *Pull) connectionState() transports.GatewayState {
 		st.Facts = append(st.Facts, transports.Fact{Name: "codec", Value: p.found.Codec.String()})
 	}
 	st.Facts = append(st.Facts, p.found.Facts...)
-	switch {
-	case p.trouble != nil:
+	if p.trouble != nil {
 		st.Fault, st.Why = p.trouble.Fault, p.trouble.Error()
-	case p.streaming && now.Sub(p.lastKeyFrame) > keyFrameTimeout && p.source.Flaw() != video.OtherCodec:
-		st.Fault, st.Why = transports.FaultNoPictures, "it sends, but no key frame: nobody can begin to watch. Set its key frame interval to 2 s"
 	}
 	return st
 }

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion/jobs"
-	"github.com/guantong-net/guantong/fusion/video"
 )
 
 // Layers of a camera with two streams. A camera with one stream uses layer 0.
@@ -111,12 +110,4 @@ func (p *Pull) Double(small Caller) {
 		}
 		return err
 	})
-}
-
-// Push passes on a packet of the camera's main stream.
-func (p *Pull) Push(k *video.Packet) {
-	if p.smallStream != nil {
-		k.Layer = LargeLayer
-	}
-	p.source.Push(k)
 }

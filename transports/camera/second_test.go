@@ -59,7 +59,11 @@ func withTwoStreams(t *testing.T, codec video.Codec, f func(sw *video.Switch, sm
 		sw, large, small := video.New(video.Deps{}),
 			&fakeStream{packets: 6, codec: video.H264}, &fakeStream{packets: 1, codec: codec}
 		p, err := NewPull(PullConfig{Name: "dam", Kind: "rtsp", Info: video.Info{ID: fusion.ID{1}}}, sw, func(p *Pull) Caller {
-			large.push, small.push = p.Push, p.Source().Push
+			small.push = p.Source().Push
+			large.push = func(k *video.Packet) {
+				k.Layer = LargeLayer
+				p.Source().Push(k)
+			}
 			p.Double(small)
 			return large
 		})

@@ -40,3 +40,36 @@ func ADTS(c *mpeg4audio.AudioSpecificConfig, units [][]byte) []byte {
 	}
 	return b
 }
+
+// Microphone passes on the sound of a stream whose codec shows only when it comes, which may be long after the
+// first picture. It is for one goroutine.
+type Microphone struct {
+	Source  *video.Source
+	Decoder *sound.Helper
+
+	coding sound.Coding
+	feed   *sound.Feed // nil: the sound can't be decoded
+}
+
+// Push takes the next piece of sound. The first codec that comes stays, so a stray message changes nothing.
+func (m *Microphone) Push(c sound.Coding, piece []byte) {
+	if m.coding == 0 && c.Heard(m.Decoder) {
+		info := m.Source.Info()
+		m.coding, info.Powers = c, WithSound(info.Powers, c, m.Decoder)
+		m.Source.Change(info)
+		if feed, err := sound.NewFeed(m.Source, c, m.Decoder); err == nil { // the pictures count without it
+			m.feed = feed
+		}
+	}
+	if m.feed != nil && c == m.coding {
+		m.feed.Push(piece)
+	}
+}
+
+// Close ends the sound. The next piece may have another codec.
+func (m *Microphone) Close() {
+	if m.feed != nil {
+		m.feed.Close()
+	}
+	m.coding, m.feed = 0, nil
+}

@@ -46,15 +46,18 @@ func TestStrangersPacketsFit(t *testing.T) {
 				head = c.key
 			}
 			units := [][]byte{randomUnit(random, head, 10+random.IntN(6000)), randomUnit(random, head, 1390+random.IntN(20))}
+			units[0][len(head)], units[1][len(head)] = 0xd0, 0x30 // the first slice, and a later one
 			var pics []Picture
-			sendUnsplit(fit, units, &seq, uint32(i*3600), func(p *video.Packet) {
+			take := func(p *video.Packet) {
 				if len(p.Payload) > video.MaxPayload {
 					t.Fatalf("%d octets", len(p.Payload))
 				}
 				if pic, ok := join.Push(p); ok {
 					pics = append(pics, pic)
 				}
-			})
+			}
+			sendUnsplit(fit, units, &seq, uint32(i*3600), take)
+			fit.Flush(take)
 			if len(pics) != 1 || pics[0].Key != key {
 				t.Fatalf("%s, picture %d: %d came", c.codec, i, len(pics))
 			}
@@ -75,16 +78,20 @@ func TestStrangersPacketsFit(t *testing.T) {
 
 // TestACameraThatBeginsAnewGoesOn restarts a camera with other sequence numbers and another clock.
 func TestACameraThatBeginsAnewGoesOn(t *testing.T) {
-	fit := NewFitter(video.H264)
+	fit := NewFitter(video.H264, []byte{0x67, 1}, []byte{0x68, 1})
 	var all []video.Packet
 	keep := func(p *video.Packet) { all = append(all, *p) }
-	fit.Fit(100, 5000, true, []byte{0x41, 1}, keep)
-	fit.Fit(101, 8600, true, []byte{0x41, 1}, keep)
+	send := func(seq uint16, stamp uint32) {
+		fit.Fit(seq, stamp, true, topSlice, keep)
+		fit.Flush(keep)
+	}
+	send(100, 5000)
+	send(101, 8600)
 	fit.Again(2 * time.Second)
-	fit.Fit(102, 90, true, []byte{0x41, 1}, keep) // by chance the expected number
-	fit.Fit(104, 3690, true, []byte{0x41, 1}, keep)
-	fit.Fit(103, 3690, true, []byte{0x41, 1}, keep) // late
-	fit.Fit(40000, 4_000_000_000, true, []byte{0x41, 1}, keep)
+	send(102, 90) // by chance the expected number
+	send(104, 3690)
+	send(103, 3690) // late
+	send(40000, 4_000_000_000)
 	// Each restart or loss leaves a gap of one number, and the late packet is dropped.
 	want := []struct {
 		seq  uint16

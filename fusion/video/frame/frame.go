@@ -3,8 +3,6 @@ package frame
 import (
 	"bytes"
 
-	"github.com/pion/rtp/codecs"
-
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
@@ -17,48 +15,6 @@ type Picture struct {
 	Key  bool   // decoding can begin here
 	Data []byte // H.264 and H.265: a byte stream (Annex B); VP8: the frame
 }
-
-// Packer splits pictures into packets. It is for one goroutine.
-type Packer struct {
-	codec video.Codec
-	h264  codecs.H264Payloader
-	h265  codecs.H265Payloader
-	vp8   codecs.VP8Payloader
-	seq   uint16
-}
-
-// NewPacker makes a packer for a codec.
-func NewPacker(c video.Codec) *Packer {
-	return &Packer{codec: c, vp8: codecs.VP8Payloader{EnablePictureID: true}}
-}
-
-// packetSize leaves room for headers and encryption in a packet of 1280 octets, which every IPv6 path can
-// carry.
-const packetSize = 1180
-
-// Pack calls emit with the packets of a picture, numbered in order. They are valid only during the call.
-func (k *Packer) Pack(layer uint8, pic Picture, emit func(*video.Packet)) {
-	if len(pic.Data) == 0 || len(pic.Data) > MaxPicture {
-		return
-	}
-	var parts [][]byte
-	switch k.codec {
-	case video.H264:
-		parts = k.h264.Payload(packetSize, pic.Data)
-	case video.H265:
-		parts = k.h265.Payload(packetSize, pic.Data)
-	case video.VP8:
-		parts = k.vp8.Payload(packetSize, pic.Data)
-	}
-	for i, part := range parts {
-		p := video.Packet{Layer: layer, Marker: i == len(parts)-1, Seq: k.seq, Time: pic.Time, Payload: part}
-		k.seq++
-		emit(&p)
-	}
-}
-
-// Skip leaves out a sequence number, so that viewers notice a missing picture and ask for a key frame.
-func (k *Packer) Skip() { k.seq++ }
 
 // Joiner reassembles pictures from the packets of one layer, in the order in which they arrive. It doesn't
 // keep the packets, and buffers at most MaxPicture octets. It is for one goroutine.
@@ -115,13 +71,13 @@ func (j *Joiner) add(payload []byte) {
 	}
 }
 
-// Key reports whether decoding can begin with a picture, since it needs no other one.
+// Key reports whether decoding can begin with a picture: it is a key frame or a recovery point.
 func Key(c video.Codec, data []byte) bool {
 	if c == video.VP8 {
 		return len(data) > 0 && data[0]&vp8InterFrame == 0
 	}
 	for unit := range Units(data) {
-		if len(unit) > 0 && isKeyFrameUnit(c, unit) {
+		if len(unit) > 0 && (isKeyFrameUnit(c, unit) || c.Recovery(unit) != video.NoRecovery) {
 			return true
 		}
 	}
@@ -140,9 +96,14 @@ func isKeyFrameUnit(c video.Codec, unit []byte) bool {
 	return false
 }
 
+const startCode = "\x00\x00\x01"
+
+// AppendUnit appends a NAL unit to a byte stream.
+func AppendUnit(stream, unit []byte) []byte { return append(append(stream, 0, 0, 0, 1), unit...) }
+
 // Units iterates over the NAL units of a byte stream (ITU-T H.264 Annex B), without their start codes.
 func Units(data []byte) func(yield func([]byte) bool) {
-	start := []byte{0, 0, 1}
+	start := []byte(startCode)
 	return func(yield func([]byte) bool) {
 		at := bytes.Index(data, start)
 		for at >= 0 {

@@ -10,23 +10,25 @@ import (
 
 // NAL unit types (table 7-1 of ITU-T H.264 and H.265) and packet types (RFC 6184, RFC 7798).
 const (
-	h264Slice      = 1
-	h264IDR        = 5
-	h264SEI        = 6
-	h264SPS        = 7
-	h264PPS        = 8
-	h264Delimiter  = 9
-	h264Prefix     = 14
-	h264Reserved18 = 18
-	h264STAPA      = 24 // an aggregate
-	h264FUA        = 28 // a fragment
+	h264Slice     = 1
+	h264IDR       = 5
+	h264SEI       = 6
+	h264SPS       = 7
+	h264PPS       = 8
+	h264Delimiter = 9
+	h264Filler    = 12
+	h264STAPA     = 24 // an aggregate
+	h264FUA       = 28 // a fragment
 
-	h265BLA = 16 // the types from here to h265CRA are key frames
-	h265CRA = 21
-	h265VPS = 32
-	h265PPS = 34
-	h265AP  = 48 // an aggregate
-	h265FU  = 49 // a fragment
+	h265RASL      = 9  // the last type of other pictures
+	h265BLA       = 16 // the types from here to h265CRA are key frames
+	h265CRA       = 21
+	h265VPS       = 32
+	h265PPS       = 34
+	h265Delimiter = 35
+	h265SEI       = 39
+	h265AP        = 48 // an aggregate
+	h265FU        = 49 // a fragment
 )
 
 // Bits of the first octet of a NAL unit, and of a fragment's header.
@@ -94,6 +96,16 @@ func (u *unpacker) startsUnit(p []byte) bool {
 	return len(p) > head && (kindOf(u.codec, p) != fragment || p[head]&fuStart != 0)
 }
 
+// isStray reports whether a payload of H.264 or H.265 is too short, interleaved or of an undefined type.
+func (u *unpacker) isStray(p []byte) bool {
+	head, aggregate, fragment := layout(u.codec)
+	if len(p) <= head {
+		return true
+	}
+	kind := kindOf(u.codec, p)
+	return kind > aggregate && kind != fragment || kind == 0 && u.codec == video.H264
+}
+
 // add appends a payload to a picture. It returns false if the payload is invalid.
 func (u *unpacker) add(data, p []byte) ([]byte, bool) {
 	if u.codec == video.VP8 {
@@ -101,7 +113,7 @@ func (u *unpacker) add(data, p []byte) ([]byte, bool) {
 		return append(data, part...), err == nil
 	}
 	head, aggregate, fragment := layout(u.codec)
-	if len(p) <= head {
+	if u.isStray(p) {
 		return data, false
 	}
 	switch kind := kindOf(u.codec, p); {
@@ -114,8 +126,6 @@ func (u *unpacker) add(data, p []byte) ([]byte, bool) {
 	case kind == aggregate:
 		u.open = false
 		return addAggregate(data, p[head:])
-	case kind > aggregate || (kind == 0 && u.codec == video.H264): // interleaved or undefined
-		return data, false
 	}
 	u.open = false
 	return append(append(data, 0, 0, 0, 1), p...), true

@@ -64,6 +64,7 @@ type sourceInfo struct {
 	Powers uint8           `cbor:"10,keyasint,omitempty"`
 	By     string          `cbor:"11,keyasint,omitempty"` // the user who steers it
 	Number []string        `cbor:"12,keyasint,omitempty"` // video.Info.Numbers
+	Flaw   uint8           `cbor:"13,keyasint,omitempty"`
 }
 
 // streamState is what one side reports about a source that is sent, or wanted, between the two.
@@ -142,7 +143,7 @@ func encodeSource(i video.Info, limit int) []byte {
 			Name: fusion.Shorten(i.Name, textLimit), Kind: fusion.Shorten(string(i.Kind), textLimit),
 			Codec: uint8(i.Codec), Unit: i.Unit, Groups: i.Groups[:min(len(i.Groups), groupLimit)], Site: i.Site,
 			Place: fusion.Shorten(i.Place, textLimit), Folder: fusion.Shorten(i.Folder, textLimit),
-			Online: i.Online, Powers: uint8(i.Powers), By: fusion.Shorten(i.SteeredBy, textLimit),
+			Online: i.Online, Flaw: uint8(i.Flaw), Powers: uint8(i.Powers), By: fusion.Shorten(i.SteeredBy, textLimit),
 		}
 		for _, n := range i.Numbers[:min(len(i.Numbers), maxNumbers)] {
 			s.Number = append(s.Number, fusion.Shorten(n, textLimit))
@@ -172,7 +173,7 @@ func (s sourceInfo) info(id fusion.ID) video.Info {
 	return video.Info{
 		ID: id, Name: label(s.Name), Kind: video.Kind(label(s.Kind)), Codec: video.Codec(s.Codec), Unit: s.Unit,
 		Groups: s.Groups[:min(len(s.Groups), maxGroups)], Site: s.Site, Place: label(s.Place), Folder: label(s.Folder),
-		Online: s.Online, Powers: video.Power(s.Powers), SteeredBy: label(s.By), Numbers: numbers,
+		Online: s.Online, Flaw: video.Flaw(s.Flaw), Powers: video.Power(s.Powers), SteeredBy: label(s.By), Numbers: numbers,
 	}
 }
 

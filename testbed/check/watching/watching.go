@@ -43,7 +43,7 @@ func (e *viewer) Deliver(p *video.Packet, to []video.Target) {
 // Check waits for a source, and for its first picture and sound.
 func Check(t *testing.T, sw *video.Switch, id fusion.ID, codec video.Codec) {
 	t.Helper()
-	Await(t, "the source is online", func() bool { s := sw.Source(id); return s != nil && s.Info().Online })
+	Await(t, "the source is online", func() bool { s := sw.Source(id); return s != nil && s.Info().Online && s.Info().Codec != 0 })
 	if c := sw.Source(id).Info().Codec; c != codec {
 		t.Fatalf("the source is coded as %s", c)
 	}

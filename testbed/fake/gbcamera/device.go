@@ -35,7 +35,12 @@ type Config struct {
 	// sound.
 	Sound  func() []byte
 	Quirks Quirks
+	// Called takes the place of Clip: it is given the way to send at each call for pictures, and must not block.
+	Called func(Write)
 }
+
+// Write sends one RTP packet of a program stream.
+type Write func(timestamp uint32, marker bool, payload []byte) error
 
 // Quirks are faults of real devices, and deliberate false claims.
 type Quirks struct {
@@ -448,7 +453,7 @@ func (d *Device) handleInvite(req *sip.Request) reply {
 	if sdpValue(offer, "a=streamnumber:") == "1" {
 		d.Smaller.Add(1)
 	}
-	if d.cfg.Clip == nil {
+	if d.cfg.Clip == nil && d.cfg.Called == nil {
 		return reply{code: 488, reason: "No camera"}
 	}
 	tcpRole := map[string]string{"active": "passive", "passive": "active"}[sdpValue(offer, "a=setup:")]
@@ -480,6 +485,13 @@ func (d *Device) handleInvite(req *sip.Request) reply {
 				return
 			}
 			d.jobs.Go(func() { out.reports(func(b []byte, from int) { d.checkReport(b, uint32(ssrc), from, port) }) })
+			if d.cfg.Called != nil {
+				d.cfg.Called(func(timestamp uint32, marker bool, payload []byte) error {
+					return out.send(payloadPS, uint32(ssrc), timestamp, marker, payload)
+				})
+				<-ctx.Done()
+				return
+			}
 			d.sendClip(ctx, out, uint32(ssrc), kind == "Play", &f.speed)
 			if kind != "Play" && ctx.Err() == nil { // NotifyType 121 says that the recording has ended
 				_, _ = d.sendDocument(ctx, fmt.Sprintf("<Notify>\r\n<CmdType>MediaStatus</CmdType>\r\n<SN>9</SN>\r\n<DeviceID>%s</DeviceID>\r\n<NotifyType>121</NotifyType>\r\n</Notify>\r\n", req.To().Address.User))

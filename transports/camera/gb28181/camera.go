@@ -106,25 +106,16 @@ func (c *camera) info() video.Info {
 func (c *camera) publish() {
 	i := c.info()
 	c.mu.Lock()
-	src, gone := c.source, c.gone
+	src := c.source
+	var err error
+	if src == nil && !c.gone { // with the lock held, since a viewer may call Start at once
+		c.source, err = c.device.server.deps.Video.Add(i, c)
+	}
 	c.mu.Unlock()
-	if gone {
-		return
+	if err != nil && fusion.FaultOf(err) != fusion.Conflict { // Conflict: the switch has this source already
+		c.device.server.deps.Log.Warn("GB/T 28181: a camera is left out", "id", c.id, "error", err)
 	}
 	if src == nil {
-		fresh, err := c.device.server.deps.Video.Add(i, c)
-		if err != nil {
-			if fusion.FaultOf(err) != fusion.Conflict { // Conflict: the switch has this source already
-				c.device.server.deps.Log.Warn("GB/T 28181: a camera is left out", "id", c.id, "error", err)
-			}
-			return
-		}
-		c.mu.Lock()
-		c.source, gone = fresh, c.gone
-		c.mu.Unlock()
-		if gone { // the camera was removed while it was being added
-			fresh.Remove()
-		}
 		return
 	}
 	was := src.Info()

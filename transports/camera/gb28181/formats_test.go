@@ -1,8 +1,10 @@
 package gb28181
 
 import (
+	"bytes"
 	"encoding/xml"
 	"net/netip"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -13,6 +15,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/video"
 	"github.com/guantong-net/guantong/fusion/video/frame"
+	cameras "github.com/guantong-net/guantong/transports/camera"
 	"github.com/guantong-net/guantong/transports/camera/gb28181/ps"
 )
 
@@ -182,33 +185,43 @@ func TestArrivals(t *testing.T) {
 	}
 }
 
-// A picture with a missing packet is left out. Markers are used once they have been correct.
-func TestPicturesFromPackets(t *testing.T) {
-	var times []uint32
-	missing := 0
-	g := newAssembler(func(c video.Codec, p frame.Picture) {
-		if c != video.H264 {
-			t.Errorf("codec %s", c)
-		}
-		times = append(times, p.Time)
-	}, nil, func() { missing++ })
-	w := ps.Writer{Video: ps.H265} // a wrong type
-	for i := range uint32(10) {
-		data := append([]byte{0, 0, 0, 1, 0x67, 66, 0, 0, 0, 1, 0x65}, make([]byte, 5000)...)
-		b := w.Picture(nil, data, uint64(i*3600), true)
-		for n := 0; len(b) > 0; n++ {
-			size := min(1400, len(b))
-			if i != 5 || n != 2 { // packet 2 of picture 5 is lost
-				g.push(b[:size], i*3600, size == len(b), i == 5 && n == 3)
-			}
-			b = b[size:]
-		}
-		if i == 4 && len(times) != 5 {
-			t.Errorf("%d pictures after five", len(times))
-		}
+func newTestDemuxer(t *testing.T) (*demuxer, *video.Source) {
+	source, err := video.New(video.Deps{}).Add(video.Info{ID: fusion.ID{1}, Online: true}, cameras.Unasked{})
+	if err != nil {
+		t.Fatal(err)
 	}
-	if len(times) != 9 || missing != 1 || times[5] != 6*3600 {
-		t.Errorf("%v, %d missing", times, missing)
+	return newDemuxer(cameras.NewFeed(source), map[int]string{98: "H264/90000"}, func(byte, []byte) {}), source
+}
+
+// A picture with a missing packet is left out, a stray packet is skipped, and the parameter sets tell the codec.
+func TestPicturesFromPackets(t *testing.T) {
+	picture := append([]byte{0, 0, 0, 1, 0x67, 66, 1, 0, 0, 0, 1, 0x68, 0xce, 0, 0, 0, 1, 0x65}, bytes.Repeat([]byte{0x88}, 5000)...)
+	w := ps.Writer{Video: ps.H265} // a wrong type
+	for payloadType, pack := range map[uint8]func(at uint32) [][]byte{
+		96: func(at uint32) [][]byte {
+			return slices.Collect(slices.Chunk(w.Picture(nil, picture, uint64(at), true), 1400))
+		},
+		98: func(uint32) (parts [][]byte) {
+			frame.NewPacker(video.H264).Pack(0, frame.Picture{Data: picture}, func(p *video.Packet) { parts = append(parts, p.Payload) })
+			return parts
+		},
+	} {
+		d, source := newTestDemuxer(t)
+		for i := range uint32(20) {
+			parts := pack(i * 3600)
+			for n, part := range parts {
+				if i == 7 {
+					d.push(&rtp.Packet{Header: rtp.Header{PayloadType: 8}, Payload: []byte{0, 0, 1, 0x41, 0x9a}}, false)
+				}
+				if i != 5 || n != 2 { // packet 2 of picture 5 is lost
+					d.push(&rtp.Packet{Header: rtp.Header{PayloadType: payloadType, Timestamp: i * 3600, Marker: n == len(parts)-1},
+						Payload: part}, i == 5 && n == 3)
+				}
+			}
+		}
+		if d.feed.Pictures() != 19 || d.feed.Losses() != 1 || source.Info().Codec != video.H264 {
+			t.Errorf("type %d: %d pictures of %s, %d losses", payloadType, d.feed.Pictures(), source.Info().Codec, d.feed.Losses())
+		}
 	}
 }
 
@@ -245,10 +258,10 @@ func FuzzDescription(f *testing.F) {
 func FuzzPictures(f *testing.F) {
 	w := ps.Writer{Video: ps.H264}
 	f.Add(w.Picture(nil, []byte{0, 0, 0, 1, 0x65, 1}, 1, true), uint32(1), true, false)
-	f.Fuzz(func(_ *testing.T, b []byte, at uint32, mark, gap bool) {
-		g := newAssembler(func(video.Codec, frame.Picture) {}, func(byte, []byte) {}, func() {})
+	f.Fuzz(func(t *testing.T, b []byte, at uint32, mark, gap bool) {
+		d, _ := newTestDemuxer(t)
 		for i := range uint32(3) {
-			g.push(b, at*i, mark, gap)
+			d.push(&rtp.Packet{Header: rtp.Header{PayloadType: 98, Timestamp: at * i, Marker: mark}, Payload: b}, gap)
 		}
 	})
 }

@@ -1,7 +1,6 @@
 package gb28181
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -16,7 +15,6 @@ import (
 	"github.com/pion/rtp"
 
 	"github.com/guantong-net/guantong/fusion/video"
-	"github.com/guantong-net/guantong/fusion/video/frame"
 	"github.com/guantong-net/guantong/fusion/video/sound"
 	cameras "github.com/guantong-net/guantong/transports/camera"
 	"github.com/guantong-net/guantong/transports/camera/gb28181/ps"
@@ -100,13 +98,10 @@ func (n *session) run(ctx context.Context) {
 		why = &text
 	}
 	n.device.server.deps.Log.Info("GB/T 28181: a camera gives no pictures", "id", n.cameraID, "why", *why, "error", err)
-	if *why != codecChanged { // viewers know this already
+	if *why != video.CodecChanged { // the feed has told the viewers
 		n.purpose.onEnded(n, *why)
 	}
 }
-
-// codecChanged is the reason when the camera switches to another codec. cameras.Feed then tells the viewers.
-const codecChanged = "codec_changed"
 
 // reasonOf returns in snake_case why there are no pictures.
 func reasonOf(err error) string {
@@ -200,14 +195,21 @@ func (n *session) receive(ctx context.Context, conn *rtpConn, answer description
 	if !slices.Contains(from, answer.addr) {
 		from = append(from, answer.addr)
 	}
-	buffer := &reorderBuffer{ssrc: ssrc, bad: &s.bad, now: s.deps.Now, onPacket: n.newPacketHandler(answer),
+	feed := cameras.NewFeed(n.source)
+	feed.Layer, feed.Second = n.purpose.layer, n.purpose.smallStreamAttribute != ""
+	buffer := &reorderBuffer{ssrc: ssrc, bad: &s.bad, now: s.deps.Now, onPacket: n.newPacketHandler(feed, answer),
 		reception: s.newReception(videoClock)}
 	conn.onRTCP = func(b []byte) { buffer.reception.handleRTCP(b, s.deps.Now()) }
+	onData := func(b []byte) {
+		feed.Arrived()
+		buffer.push(b)
+	}
 	receiveErr := make(chan error, 1)
-	go func() { receiveErr <- conn.receive(from, buffer.push, func() { s.bad.foreign.Add(1) }) }()
+	go func() { receiveErr <- conn.receive(from, onData, func() { s.bad.foreign.Add(1) }) }()
 	defer func() { // no goroutine reads the connection after this
 		conn.close()
 		<-receiveErr
+		feed.Flush()
 		n.endSound()
 	}()
 	began := s.deps.Now()
@@ -298,50 +300,25 @@ func (s *Server) newSoundFeed(src *video.Source, streamType byte) *sound.Feed {
 	return feed
 }
 
-// newPacketHandler returns the handler for RTP packets. Pictures go to the source, and sound to viewers and
+// newPacketHandler returns the handler for RTP packets. Pictures go to the feed, and sound to viewers and
 // talk groups. The handler's second argument says that packets before this one were lost.
-func (n *session) newPacketHandler(answer description) func(*rtp.Packet, bool) {
-	s := n.device.server
-	feed := cameras.NewFeed(n.source)
-	onFirst := n.purpose.onFirstPicture
-	feed.Layer, feed.Second = n.purpose.layer, n.purpose.smallStreamAttribute != ""
-	show := func(c video.Codec, pic frame.Picture) {
-		if !feed.Push(c, pic) {
-			n.end(codecChanged)
-		} else if onFirst != nil {
-			onFirst()
-			onFirst = nil
-		}
-	}
-	// Viewers see a gap where an incomplete picture is left out, so they ask the camera for a key frame.
-	onLoss := func() {
-		s.bad.incomplete.Add(1)
-		feed.Lost()
-	}
+func (n *session) newPacketHandler(feed *cameras.Feed, answer description) func(*rtp.Packet, bool) {
 	var onSound func(byte, []byte)
 	if !feed.Second {
 		onSound = n.newSoundHandler()
 	}
-	program := newAssembler(show, onSound, onLoss)
-	var joiners [128]*frame.Joiner // by payload type, for plain H.264 and H.265
-	var isProgramStream [128]bool  // by payload type; some devices send MPEG-PS whatever their SDP says
+	demuxer, onFirst := newDemuxer(feed, answer.formats, onSound), n.purpose.onFirstPicture
 	return func(p *rtp.Packet, gap bool) {
-		codec := map[string]video.Codec{"H264/90000": video.H264, "H265/90000": video.H265}[answer.formats[int(p.PayloadType)]]
-		// An MPEG program stream begins with the start code 00 00 01; plain H.264 or H.265 never does.
-		if codec == 0 || isProgramStream[p.PayloadType] || bytes.HasPrefix(p.Payload, []byte{0, 0, 1}) {
-			isProgramStream[p.PayloadType] = true
-			program.push(p.Payload, p.Timestamp, p.Marker, gap)
-			return
+		lossesBefore := feed.Losses()
+		demuxer.push(p, gap)
+		if feed.Losses() > lossesBefore {
+			n.device.server.bad.incomplete.Add(1)
 		}
-		j := joiners[p.PayloadType]
-		if j == nil {
-			j = frame.NewJoiner(codec)
-			joiners[p.PayloadType] = j
-		}
-		if pic, ok := j.Push(&video.Packet{Seq: p.SequenceNumber, Time: p.Timestamp, Marker: p.Marker, Payload: p.Payload}); ok {
-			show(codec, pic)
-		} else if gap {
-			onLoss()
+		if feed.CodecChanged() {
+			n.end(video.CodecChanged)
+		} else if onFirst != nil && feed.Pictures() > 0 {
+			onFirst()
+			onFirst = nil
 		}
 	}
 }

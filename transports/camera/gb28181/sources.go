@@ -12,7 +12,7 @@ import (
 // RemoveCameras takes all cameras out of the switch. Call it after Run, if the gateway won't run again.
 func (s *Server) RemoveCameras() { s.eachCamera((*camera).remove) }
 
-// showFlaws names a camera whose pictures browsers can't play.
+// showFlaws names a camera whose pictures can't be shown.
 func (s *Server) showFlaws(st *transports.GatewayState) {
 	var sources []*video.Source
 	s.eachCamera(func(c *camera) {

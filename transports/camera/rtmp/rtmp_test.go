@@ -5,7 +5,6 @@ import (
 	"crypto/tls"
 	"io"
 	"log/slog"
-	"net"
 	"net/http/httptest"
 	"net/url"
 	"os/exec"
@@ -13,10 +12,12 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/bluenviron/gortmplib"
 	"github.com/bluenviron/gortmplib/pkg/amf0"
 	"github.com/bluenviron/gortmplib/pkg/message"
+	"github.com/bluenviron/gortmplib/pkg/rawmessage"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/video"
@@ -92,9 +93,8 @@ func TestFFmpegIsWatchedUntilItsKeyIsRevoked(t *testing.T) {
 	s.ffmpeg(s.secure+"b", withH264("nellymoser")...) // sound that nobody decodes costs no pictures
 	s.check("a")
 	s.check("b")
-	if s.deps.Switch.Source(idOf("a")).Info().Powers&video.Sounds == 0 {
-		t.Error("AAC isn't heard")
-	}
+	watching.Await(t, "AAC is heard", func() bool { return s.deps.Switch.Source(idOf("a")).Info().Powers&video.Sounds != 0 })
+	s.check("a")
 	s.revoked.Store("a", true)
 	ended()
 	if st := s.State(); s.deps.Switch.Source(idOf("a")) != nil || st.Bad["wrong_key"] != 1 || st.Fault != "" {
@@ -130,7 +130,7 @@ func TestFFmpegIsToldWhyItIsRefused(t *testing.T) {
 
 func TestALargeMessageIsRefusedUnparsed(t *testing.T) {
 	for name, m := range map[string]message.Message{
-		"picture": &message.Video{ChunkStreamID: 6, Codec: message.CodecH264, Type: message.VideoTypeAU, AU: make([]byte, maxPicture)},
+		"picture": &message.Video{ChunkStreamID: 6, Codec: message.CodecH264, PacketType: message.VideoPacketTypeAU, AU: make([]byte, maxPicture)},
 		"command": &message.CommandAMF0{ChunkStreamID: 3, Name: strings.Repeat("x", maxOther)},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -157,16 +157,34 @@ func TestALargeMessageIsRefusedUnparsed(t *testing.T) {
 	}
 }
 
-func TestStrangersAreFew(t *testing.T) {
+// TestHeadersAndPicturesComeInAggregates sends ffmpeg's FLV tags as a relay does, with repeated extended timestamps.
+func TestHeadersAndPicturesComeInAggregates(t *testing.T) {
+	needs.Programs(t, "ffmpeg")
+	flv, err := exec.CommandContext(t.Context(), "ffmpeg", "-v", "error", "-f", "lavfi", "-i", "testsrc=size=64x64:rate=10",
+		"-frames:v", "20", "-c:v", "libx264", "-preset", "ultrafast", "-f", "flv", "-").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
 	s := newSite(t)
-	for range maxStrangersOfAddress + 1 {
-		conn, err := net.Dial("tcp", strings.Fields(s.State().Port)[0])
-		if err != nil {
+	address, _ := url.Parse(s.plain + "a")
+	c := &gortmplib.Client{URL: address, Publish: true}
+	if err := c.Initialize(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	w := &rawmessage.Writer{BW: c.NetConn()}
+	w.Initialize()
+	const fileHeader = 13
+	for _, m := range []*rawmessage.Message{
+		{ChunkStreamID: 2, Type: byte(message.TypeSetChunkSize), Body: []byte{0, 0, 0, firstChunkSize}},
+		{ChunkStreamID: 7, Type: byte(message.TypeDataAMF0), Body: make([]byte, 2*maxOther)},
+		{ChunkStreamID: 8, Type: typeAggregate, Timestamp: 5 * time.Hour, Body: flv[fileHeader:]},
+	} {
+		if err := w.Write(m); err != nil {
 			t.Fatal(err)
 		}
-		defer func() { _ = conn.Close() }()
 	}
-	watching.Await(t, "one is turned away", func() bool { return s.State().Bad["too_many"] == 1 })
+	s.check("a")
 }
 
 func TestAddresses(t *testing.T) {
@@ -182,7 +200,7 @@ func TestAddresses(t *testing.T) {
 func FuzzSieve(f *testing.F) {
 	f.Add([]byte{2, 0, 0, 0, 0, 0, 4, byte(message.TypeSetChunkSize), 0, 0, 0, 0, 0, 0, 0, 1})
 	f.Fuzz(func(t *testing.T, b []byte) {
-		s := newSieve(bytes.NewBuffer(append(make([]byte, handshakeSize), b...)))
+		s := newSieve(bytes.NewBuffer(append(make([]byte, handshakeSize), b...)), func() {})
 		if _, _ = io.Copy(io.Discard, s); s.err == nil {
 			t.Error("the end isn't noted")
 		}

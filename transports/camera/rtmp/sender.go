@@ -1,10 +1,8 @@
 package rtmp
 
 import (
-	"errors"
 	"io"
 	"net"
-	"os"
 	"path"
 	"sync/atomic"
 	"time"
@@ -14,13 +12,14 @@ import (
 	"github.com/bluenviron/gortmplib/pkg/message"
 
 	"github.com/guantong-net/guantong/fusion/video"
+	"github.com/guantong-net/guantong/transports/camera"
 )
 
 const (
-	keyTimeout     = 10 * time.Second // for a connection to show its key
-	pictureTimeout = 15 * time.Second
-	keyCheck       = time.Second // how often a stream's key is looked up again
-	farewell       = time.Second // for a refused sender to read the reason
+	keyTimeout  = 10 * time.Second // for a connection to show its key
+	idleTimeout = 15 * time.Second // for a stream that sends nothing at all
+	keyCheck    = time.Second      // how often a stream's key is looked up again
+	farewell    = time.Second      // for a refused sender to read the reason
 )
 
 // sender is one connection.
@@ -33,19 +32,22 @@ type sender struct {
 	key      string
 	info     video.Info // zero until the key is accepted
 	checked  time.Time  // when the key was last looked up
+	flaw     video.Flaw // of its source, when the stream ended
 	replaced atomic.Bool
+	evicted  atomic.Bool
 	ended    chan struct{} // closed once its source has left the switch
 }
 
 func newSender(s *Server, conn net.Conn) *sender {
-	x := &sender{server: s, conn: conn, sieve: newSieve(conn), ended: make(chan struct{})}
+	x := &sender{server: s, conn: conn, ended: make(chan struct{})}
+	_ = conn.SetDeadline(time.Now().Add(keyTimeout))
+	x.sieve = newSieve(conn, x.countStray)
 	x.rtmp = &gortmplib.ServerConn{RW: x.sieve}
 	return x
 }
 
 // admit reads up to the command to publish, and checks its key.
 func (x *sender) admit() error {
-	_ = x.conn.SetDeadline(time.Now().Add(keyTimeout))
 	if err := x.rtmp.Initialize(); err != nil {
 		return err
 	}
@@ -65,57 +67,87 @@ func (x *sender) admit() error {
 	return nil
 }
 
-// receive passes the stream to the switch until it ends.
+// receive passes the stream to the switch until it ends, and returns why it has.
 func (x *sender) receive() error {
 	defer close(x.ended)
-	err := x.play()
-	switch {
-	case x.replaced.Load():
-		return errReplaced
-	case errors.Is(err, os.ErrDeadlineExceeded) && x.sieve.from.left < maxWithoutPicture-maxWithoutKey:
-		return errNoPictures // much else has come, such as sound
+	info := x.info
+	info.Online = true
+	source, err := x.server.deps.Switch.Add(info, camera.Unasked{})
+	if err != nil {
+		return refuse("source_taken", "", err.Error())
 	}
-	return err
+	defer source.Remove()
+	t := &tracks{pictures: camera.NewFeed(source), onStray: x.countStray,
+		sound: camera.Microphone{Source: source, Decoder: x.server.deps.Ears}}
+	defer t.sound.Close()
+	err = x.play(t)
+	t.pictures.Flush()
+	x.flaw, _ = source.Flaw()
+	if x.replaced.Load() {
+		return errReplaced
+	}
+	return reasonOf(err)
 }
 
-func (x *sender) play() error {
-	x.awaitPicture()
+func (x *sender) play(t *tracks) error {
+	x.extendDeadline()
+	x.sieve.admit(func() {
+		t.pictures.Arrived()
+		x.extendDeadline()
+		x.checkKey()
+	})
 	if err := x.rtmp.AcceptAction(); err != nil {
 		return err
 	}
-	r := &gortmplib.Reader{Conn: lenient{x.rtmp, x}}
-	if err := r.Initialize(); x.sieve.err != nil {
-		return x.sieve.err
-	} else if err != nil {
-		return errNoPictures
-	}
-	stop, err := x.addSource(r)
-	if err != nil {
-		return err
-	}
-	defer stop()
-	x.server.works(x.info.ID)
-	for {
-		if err := r.Read(); err != nil && x.sieve.err != nil {
-			return x.sieve.err
-		} else if err != nil { // such as sound that begins late
-			x.server.count("undecodable")
-		}
-		if time.Since(x.checked) >= keyCheck {
-			if _, ok := x.server.deps.Source(x.key); !ok {
-				return errKey
+	const maxInARow = 1000 // the library may fail without reading on
+	for failures, read := 0, int64(0); failures < maxInARow; {
+		err := guarded(func() error {
+			m, err := x.rtmp.Read()
+			if err == nil {
+				t.take(m)
 			}
-			x.checked = time.Now()
+			return err
+		})
+		switch {
+		case err == nil:
+			failures = 0
+		case x.sieve.err != nil:
+			return x.sieve.err
+		case x.sieve.from.left != read: // such as sound of an unknown codec
+			read, failures = x.sieve.from.left, 0
+			x.countStray()
+		default:
+			failures++
+			x.countStray()
 		}
+	}
+	return errUnreadable
+}
+
+func (x *sender) countStray() { x.server.count("undecodable") }
+
+// checkKey ends the stream if its key was revoked.
+func (x *sender) checkKey() {
+	if time.Since(x.checked) < keyCheck {
+		return
+	}
+	x.checked = time.Now()
+	if _, ok := x.server.deps.Source(x.key); !ok {
+		x.sieve.err = errKey
 	}
 }
 
-func (x *sender) awaitPicture() {
-	x.sieve.awaitPicture()
-	_ = x.conn.SetDeadline(time.Now().Add(pictureTimeout))
+func (x *sender) extendDeadline() {
+	_ = x.conn.SetDeadline(time.Now().Add(idleTimeout))
 	if x.replaced.Load() { // that deadline must not undo the one of replace
 		_ = x.conn.SetDeadline(time.Now())
 	}
+}
+
+// evict ends a connection that hasn't shown a key.
+func (x *sender) evict() {
+	x.evicted.Store(true)
+	_ = x.conn.SetDeadline(time.Now())
 }
 
 // replace ends the stream, and waits until its source is gone.
@@ -134,25 +166,6 @@ func (x *sender) tell(why *refusal) {
 	const statusChunks, firstStream = 5, 0x1000000
 	_ = x.rtmp.Write(&message.CommandAMF0{ChunkStreamID: statusChunks, MessageStreamID: firstStream, Name: "onStatus",
 		Arguments: amf0.Data{nil, amf0.Object{{Key: "level", Value: "error"},
-			{Key: "code", Value: "NetStream.Publish.Rejected"}, {Key: "description", Value: why.why}}}})
+			{Key: "code", Value: "NetStream.Publish.Rejected"}, {Key: "description", Value: why.Error()}}}})
 	_, _ = io.Copy(io.Discard, x.conn) // closing with unread data would reset the connection before the reason is read
-}
-
-// lenient skips the messages that the library can't read, such as sound of an unknown codec.
-type lenient struct {
-	gortmplib.Conn
-	x *sender
-}
-
-func (c lenient) Read() (message.Message, error) {
-	const maxInARow = 1000 // the library may fail without reading on
-	for range maxInARow {
-		m, err := c.Conn.Read()
-		if err == nil || c.x.sieve.err != nil {
-			return m, err
-		}
-		c.x.server.count("undecodable")
-	}
-	c.x.sieve.err = errUnreadable
-	return nil, errUnreadable
 }

@@ -14,21 +14,11 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/jobs"
-	"github.com/guantong-net/guantong/fusion/quota"
 	"github.com/guantong-net/guantong/fusion/video"
 	"github.com/guantong-net/guantong/fusion/video/sound"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/camera"
 )
-
-// Limits of connections that haven't shown a key yet.
-const (
-	maxStrangers          = 32
-	maxStrangersOfAddress = 4
-)
-
-// faultLasts is how long a refused stream is the gateway's fault. An app that tries again renews it.
-const faultLasts = 5 * time.Minute
 
 // Deps are what a Server needs from the site.
 type Deps struct {
@@ -42,9 +32,10 @@ type Deps struct {
 
 // Server listens for senders. It is a transports.Gateway.
 type Server struct {
-	cfg       Settings
-	deps      Deps
-	strangers *quota.Tally
+	cfg     Settings
+	deps    Deps
+	lobby   camera.Lobby
+	endings camera.Endings
 
 	mu      sync.Mutex
 	ports   []string
@@ -52,20 +43,11 @@ type Server struct {
 	err     error
 	senders map[fusion.ID]*sender
 	bad     map[string]uint64
-	refused refusedStream
-}
-
-// refusedStream is the last stream that had a valid key, and was refused.
-type refusedStream struct {
-	*refusal
-	source video.Info
-	at     time.Time
 }
 
 // NewServer makes a Server. Run listens.
 func NewServer(c Settings, d Deps) *Server {
-	return &Server{cfg: c, deps: d, strangers: quota.NewTally(maxStrangersOfAddress, maxStrangers),
-		senders: make(map[fusion.ID]*sender), bad: make(map[string]uint64)}
+	return &Server{cfg: c, deps: d, senders: make(map[fusion.ID]*sender), bad: make(map[string]uint64)}
 }
 
 // Run implements transports.Gateway.
@@ -128,23 +110,19 @@ func (s *Server) accept(ctx context.Context, l net.Listener, all *sync.WaitGroup
 func (s *Server) serve(ctx context.Context, conn net.Conn) {
 	defer func() { _ = conn.Close() }()
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
-	host, _, _ := net.SplitHostPort(conn.RemoteAddr().String())
-	leave, ok := s.strangers.Enter(host)
-	if !ok {
-		s.count("too_many")
-		return
-	}
-	defer leave()
 	x := newSender(s, conn)
+	leave := s.lobby.Enter(conn.RemoteAddr(), x.evict)
 	err := guarded(x.admit)
-	if err == nil {
-		leave()
+	leave()
+	if err == nil { // strangers can't fill the log
 		s.takeOver(x)
 		err = guarded(x.receive)
-		s.forget(x)
+		s.noteEnd(ctx, x, err)
+	} else if x.evicted.Load() {
+		err = errCrowded
 	}
-	if why := (*refusal)(nil); errors.As(err, &why) {
-		s.noteRefusal(x, why)
+	if why, ok := errors.AsType[*refusal](err); ok {
+		s.count(why.counter)
 		x.tell(why)
 	}
 }
@@ -170,33 +148,19 @@ func (s *Server) takeOver(x *sender) {
 	}
 }
 
-func (s *Server) forget(x *sender) {
+// noteEnd forgets a sender, and keeps why its stream has ended.
+func (s *Server) noteEnd(ctx context.Context, x *sender, why error) {
+	if ctx.Err() != nil {
+		why = errors.New("the server is stopping")
+	}
+	camera.LogEnd(s.deps.Log, x.info.Name, x.conn.RemoteAddr(), why)
+	last := x.info
+	last.Flaw = x.flaw
+	s.endings.Note(last, why)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.senders[x.info.ID] == x {
 		delete(s.senders, x.info.ID)
-	}
-}
-
-func (s *Server) noteRefusal(x *sender, why *refusal) {
-	s.count(why.counter)
-	if x.info.ID.IsZero() { // strangers can't fill the log
-		return
-	}
-	s.deps.Log.Warn("an RTMP stream was ended", "source", x.info.Name, "from", x.conn.RemoteAddr(), "why", why)
-	if why.fault != "" {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		s.refused = refusedStream{why, x.info, time.Now()}
-	}
-}
-
-// works ends the fault of a source whose pictures arrive now.
-func (s *Server) works(source fusion.ID) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.refused.source.ID == source {
-		s.refused = refusedStream{}
 	}
 }
 
@@ -228,7 +192,7 @@ func (s *Server) State() transports.GatewayState {
 		}
 	}
 	st.Facts = append(st.Facts, transports.Fact{Name: "cameras", Value: fmt.Sprint(len(sources))})
-	camera.ShowFlaws(&st, sources...)
+	s.endings.Show(&st, sources...)
 	return st
 }
 
@@ -240,9 +204,6 @@ func (s *Server) ownState() (st transports.GatewayState, sending []fusion.ID) {
 		Since: s.since, Bars: unknownBars, Bad: maps.Clone(s.bad)}
 	if s.err != nil {
 		st.Fault, st.Why = transports.FaultUnplugged, s.err.Error()
-	} else if time.Since(s.refused.at) < faultLasts {
-		st.Fault, st.Why = s.refused.fault, s.refused.why
-		st.Facts = []transports.Fact{{Name: "flawed", Value: s.refused.source.Name}}
 	}
 	for id := range s.senders {
 		sending = append(sending, id)

@@ -1,127 +1,136 @@
 package rtmp
 
 import (
-	"slices"
+	"bytes"
+	"encoding/binary"
 	"time"
 
-	"github.com/bluenviron/gortmplib"
-	"github.com/bluenviron/gortmplib/pkg/codecs"
-	"github.com/bluenviron/mediacommon/v2/pkg/codecs/h264"
-	"github.com/bluenviron/mediacommon/v2/pkg/codecs/h265"
+	"github.com/bluenviron/gortmplib/pkg/message"
+	"github.com/bluenviron/mediacommon/v2/pkg/codecs/mpeg4audio"
 
 	"github.com/guantong-net/guantong/fusion/video"
+	"github.com/guantong-net/guantong/fusion/video/frame"
 	"github.com/guantong-net/guantong/fusion/video/sound"
 	"github.com/guantong-net/guantong/transports/camera"
 )
 
-// addSource puts the stream's first pictures and its first sound into the switch.
-func (x *sender) addSource(r *gortmplib.Reader) (remove func(), _ error) {
-	ignoreTracks(r)
-	var units camera.Units
-	codec, err := followPictures(r, &units, x.awaitPicture)
-	if err != nil {
-		return nil, err
-	}
-	var feed *sound.Feed
-	coding := followSound(r, func(piece []byte) {
-		if feed != nil {
-			feed.Push(piece)
-		}
-	})
-	info, ears := x.info, x.server.deps.Ears
-	info.Codec, info.Online, info.Powers = codec, true, camera.WithSound(info.Powers, coding, ears)
-	source, err := x.server.deps.Switch.Add(info, camera.Unasked{})
-	if err != nil {
-		return nil, &refusal{counter: "source_taken", why: err.Error()}
-	}
-	units.Push = source.Push
-	if coding.Heard(ears) {
-		feed, _ = sound.NewFeed(source, coding, ears) // the pictures count without it
-	}
-	return func() {
-		source.Remove()
-		if feed != nil {
-			feed.Close()
-		}
-	}, nil
+// tracks passes a stream's first pictures and its first sound to a source, message by message. So each track may
+// begin at any time.
+type tracks struct {
+	pictures *camera.Feed
+	sound    camera.Microphone
+	aac      *mpeg4audio.AudioSpecificConfig
+	onStray  func()
+	stream   []byte // reused
 }
 
-// ignoreTracks gives each track a callback, which the library needs. These two accept a track of any codec.
-func ignoreTracks(r *gortmplib.Reader) {
-	for _, t := range r.Tracks() {
-		if t.Codec.IsVideo() {
-			r.OnDataVP9(t, func(time.Duration, []byte) {})
+func (t *tracks) take(m message.Message) {
+	switch m := m.(type) {
+	case *message.Video:
+		codec := map[uint8]video.Codec{message.CodecH264: video.H264, message.CodecH265: video.H265}[m.Codec]
+		if m.AU != nil {
+			t.takePicture(codec, m.DTS+m.PTSDelta, m.AU)
 		} else {
-			r.OnDataG711(t, func(time.Duration, []byte) {})
+			t.takeHeader(&message.VideoExSequenceStart{AVCConfig: m.AVCConfig, HEVCConfig: m.HEVCConfig})
+		}
+	case *message.VideoExSequenceStart:
+		t.takeHeader(m)
+	case *message.VideoExCodedFrames:
+		t.takePicture(codecOf(m.FourCC), m.DTS+m.PTSDelta, m.Payload)
+	case *message.VideoExFramesX:
+		t.takePicture(codecOf(m.FourCC), m.DTS, m.Payload)
+	case *message.Audio:
+		t.takeAudio(m)
+	case *message.AudioExSequenceStart:
+		t.aac = m.AACConfig
+	case *message.AudioExCodedFrames:
+		t.takeSound(map[message.FourCC]sound.Coding{message.FourCCOpus: sound.Opus, message.FourCCMP4A: sound.AAC,
+			message.FourCCMP3: sound.MPEG}[m.FourCC], m.Payload)
+	case *message.VideoExMultitrack:
+		if m.TrackID == 0 {
+			t.take(m.Wrapped)
+		}
+	case *message.AudioExMultitrack:
+		if m.TrackID == 0 {
+			t.take(m.Wrapped)
 		}
 	}
 }
 
-func followPictures(r *gortmplib.Reader, units *camera.Units, came func()) (video.Codec, error) {
-	i := slices.IndexFunc(r.Tracks(), func(t *gortmplib.Track) bool { return t.Codec.IsVideo() })
-	if i < 0 {
-		return 0, errNoPictures
-	}
-	begin := func(codec video.Codec, sets ...[]byte) gortmplib.OnDataH26xFunc {
-		units.Begin(codec)
-		units.Know(sets...)
-		return func(at, _ time.Duration, picture [][]byte) {
-			if !slices.ContainsFunc(picture, func(unit []byte) bool { return !isParameterSet(codec, unit) }) {
-				units.Know(picture...)
-				return
-			}
-			came()
-			const ticksPerMs = 90
-			units.Picture(uint32(at.Milliseconds()*ticksPerMs), picture)
-		}
-	}
-	switch t := r.Tracks()[i]; c := t.Codec.(type) {
-	case *codecs.H264:
-		r.OnDataH264(t, begin(video.H264, c.SPS, c.PPS))
-		return video.H264, nil
-	case *codecs.H265:
-		r.OnDataH265(t, begin(video.H265, c.VPS, c.SPS, c.PPS))
-		return video.H265, nil
-	}
-	return 0, errCodec("AV1 or VP9")
-}
-
-func isParameterSet(codec video.Codec, unit []byte) bool {
-	if len(unit) == 0 {
-		return false
-	}
-	if codec == video.H264 {
-		kind := h264.NALUType(unit[0] & 0x1F)
-		return kind == h264.NALUTypeSPS || kind == h264.NALUTypePPS
-	}
-	kind := h265.NALUType(unit[0] >> 1 & 0x3F)
-	return kind >= h265.NALUType_VPS_NUT && kind <= h265.NALUType_PPS_NUT
-}
-
-// followSound returns the coding of the first sound track that we support, or 0.
-func followSound(r *gortmplib.Reader, push func([]byte)) sound.Coding {
-	asItIs := func(_ time.Duration, piece []byte) { push(piece) }
-	for _, t := range r.Tracks() {
-		switch c := t.Codec.(type) {
-		case *codecs.MPEG4Audio:
-			r.OnDataMPEG4Audio(t, func(_ time.Duration, unit []byte) { push(camera.ADTS(c.Config, [][]byte{unit})) })
-			return sound.AAC
-		case *codecs.MPEG1Audio:
-			r.OnDataMPEG1Audio(t, asItIs)
-			return sound.MPEG
-		case *codecs.Opus:
-			r.OnDataOpus(t, asItIs)
-			return sound.Opus
-		case *codecs.G711:
-			if c.ChannelCount != 1 {
-				continue
-			}
-			r.OnDataG711(t, asItIs)
-			if c.MULaw {
-				return sound.PCMU
-			}
-			return sound.PCMA
-		}
+func codecOf(name message.FourCC) video.Codec {
+	switch name {
+	case message.FourCCAVC:
+		return video.H264
+	case message.FourCCHEVC:
+		return video.H265
 	}
 	return 0
+}
+
+func (t *tracks) takeHeader(m *message.VideoExSequenceStart) {
+	if c := m.AVCConfig; c != nil {
+		for _, set := range append(c.SequenceParameterSets, c.PictureParameterSets...) {
+			t.pictures.Use(video.H264, set.NALUnit)
+		}
+	}
+	if c := m.HEVCConfig; c != nil {
+		for _, sets := range c.NaluArrays {
+			for _, set := range sets.Nalus {
+				t.pictures.Use(video.H265, set.NALUnit)
+			}
+		}
+	}
+}
+
+// takePicture takes a message with any part of the pictures. Once they come, only a header changes the codec.
+func (t *tracks) takePicture(codec video.Codec, at time.Duration, body []byte) {
+	stream, ok := t.byteStream(body)
+	if ok && codec != 0 && t.pictures.Codec() == 0 {
+		t.pictures.Use(codec)
+	}
+	if !ok || codec != t.pictures.Codec() {
+		t.onStray()
+		return
+	}
+	t.pictures.Write(uint32(at.Milliseconds()*(video.ClockRate/1000)), stream)
+	t.pictures.End()
+}
+
+// byteStream replaces the length in front of each unit by a start code. Some senders leave the start codes in.
+func (t *tracks) byteStream(body []byte) (stream []byte, ok bool) {
+	t.stream = t.stream[:0]
+	rest := body
+	for len(rest) >= 4 && int64(binary.BigEndian.Uint32(rest)) <= int64(len(rest)-4) {
+		end := 4 + binary.BigEndian.Uint32(rest)
+		t.stream, rest = frame.AppendUnit(t.stream, rest[4:end]), rest[end:]
+	}
+	if len(rest) == 0 {
+		return t.stream, true
+	}
+	return body, bytes.HasPrefix(body, []byte{0, 0, 0, 1}) || bytes.HasPrefix(body, []byte{0, 0, 1})
+}
+
+func (t *tracks) takeAudio(m *message.Audio) {
+	switch {
+	case m.AACConfig != nil:
+		t.aac = m.AACConfig
+	case m.Codec == message.CodecMPEG4Audio:
+		t.takeSound(sound.AAC, m.AU)
+	case m.Codec == message.CodecMPEG1Audio:
+		t.takeSound(sound.MPEG, m.AU)
+	case m.Codec == message.CodecPCMA && !m.IsStereo:
+		t.takeSound(sound.PCMA, m.AU)
+	case m.Codec == message.CodecPCMU && !m.IsStereo:
+		t.takeSound(sound.PCMU, m.AU)
+	}
+}
+
+func (t *tracks) takeSound(c sound.Coding, piece []byte) {
+	switch {
+	case len(piece) == 0:
+	case c != sound.AAC:
+		t.sound.Push(c, piece)
+	case t.aac != nil:
+		t.sound.Push(c, camera.ADTS(t.aac, [][]byte{piece}))
+	}
 }

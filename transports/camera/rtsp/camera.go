@@ -16,10 +16,8 @@ import (
 	"github.com/bluenviron/gortsplib/v5/pkg/base"
 	"github.com/bluenviron/gortsplib/v5/pkg/description"
 	"github.com/bluenviron/gortsplib/v5/pkg/liberrors"
-	"github.com/pion/rtp"
 
 	"github.com/guantong-net/guantong/fusion/video"
-	"github.com/guantong-net/guantong/fusion/video/frame"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/camera"
 )
@@ -93,10 +91,13 @@ func New(c Config, sw *video.Switch) (*camera.Pull, error) {
 	}
 	c.Kind, c.Port = "rtsp", c.Address
 	return camera.NewPull(c.PullConfig, sw, func(p *camera.Pull) camera.Caller {
+		main := &caller{cfg: c, url: u, pull: p, feed: camera.NewFeed(p.Source())}
 		if second != nil {
-			p.Double(&caller{cfg: c, url: second, pull: p, small: true}) // adds the smaller stream
+			small := &caller{cfg: c, url: second, pull: p, feed: camera.NewFeed(p.Source())}
+			main.feed.Layer, small.feed.Second = camera.LargeLayer, true
+			p.Double(small)
 		}
-		return &caller{cfg: c, url: u, pull: p}
+		return main
 	})
 }
 
@@ -113,13 +114,7 @@ type caller struct {
 	cfg  Config
 	url  *base.URL
 	pull *camera.Pull
-	// small marks the smaller of two streams. Its sound and its description of the camera are ignored.
-	small bool
-
-	// fitter adapts the camera's RTP packets for the switch. It is kept, so that the next stream continues
-	// the numbering of the last one.
-	fitter     *frame.Fitter
-	lastPacket time.Time
+	feed *camera.Feed // of the smaller of two streams, the sound and the description are ignored
 }
 
 // Limits of a camera's connection.
@@ -134,7 +129,7 @@ func (c *caller) client() *gortsplib.Client {
 		UDPReadBufferSize: udpBuffer, UserAgent: "guantong", DialContext: transports.Dialer().DialContext,
 		OnResponse:        c.mendResponse,
 		OnPacketsLost:     func(n uint64) { c.pull.Count("lost", n) },
-		OnDecodeError:     func(error) { c.pull.Count("undecodable", 1) },
+		OnDecodeError:     c.noteUndecodable,
 		OnTransportSwitch: func(error) { c.pull.Count("switched_to_tcp", 1) },
 	}
 	switch c.cfg.Transport {
@@ -148,6 +143,11 @@ func (c *caller) client() *gortsplib.Client {
 		cl.TLSConfig = pinned([sha256.Size]byte(want))
 	}
 	return cl
+}
+
+func (c *caller) noteUndecodable(error) {
+	c.pull.Count("undecodable", 1)
+	c.feed.Arrived()
 }
 
 // pinned trusts only the certificate with this hash, whoever signed it. Most cameras sign their own.
@@ -204,7 +204,7 @@ func (c *caller) Stream(ctx context.Context, begin func(camera.Found) error) err
 		return err
 	}
 	var mic microphone
-	if !c.small {
+	if !c.feed.Second {
 		mic = microphoneOf(desc)
 	}
 	onSound, stopSound := mic.startFeed(c.pull.Source(), c.cfg.Ears)
@@ -224,35 +224,22 @@ func (c *caller) Stream(ctx context.Context, begin func(camera.Found) error) err
 			c.pull.Count("sound_refused", 1)
 			found.Sound = 0
 		} else {
-			cl.OnPacketRTP(mic.medium, mic.format, onSound)
+			cl.OnPacketRTP(mic.medium, mic.format, noting(c.feed, onSound))
 		}
 	}
 	if err := begin(found); err != nil {
 		return err
 	}
-	if c.fitter == nil || c.fitter.Codec() != codec {
-		c.fitter = frame.NewFitter(codec)
-	} else {
-		c.fitter.Again(time.Since(c.lastPacket)) // continues after this pause
-	}
-	c.fitter.Know(paramSets...)  // the parameter sets from the SDP
-	keyFrames := c.fitter.Keys() // the number of key frames so far
-	push := c.pull.Push          // marks packets as the large layer if the camera has two streams
-	if c.small {
-		push = c.pull.Source().Push
-	}
-	cl.OnPacketRTP(medium, videoFormat, func(p *rtp.Packet) {
-		c.fitter.Fit(p.SequenceNumber, p.Timestamp, p.Marker, p.Payload, push)
-		c.lastPacket = time.Now()
-		if n := c.fitter.Keys(); n != keyFrames && !c.small {
-			keyFrames = n
-			c.pull.KeySeen()
-		}
-	})
+	c.feed.Begin(codec, paramSets...)
+	cl.OnPacketRTP(medium, videoFormat, c.feed.Packet)
 	if _, err := cl.Play(nil); err != nil {
 		return trouble(err)
 	}
-	return trouble(cl.Wait())
+	err = cl.Wait()
+	if isTimeout(err) { // it has answered, but sends nothing
+		return camera.TroubleOf(video.NothingComes)
+	}
+	return trouble(err)
 }
 
 // trouble describes an error in plain words.

@@ -92,7 +92,7 @@ func TestSilentConnectionsDoNotStay(t *testing.T) {
 	await(t, "the end of a connection", dialSilently(t, serve(t, s), 1))
 	s = newTestServer(newSwitch(t), nil)
 	s.loginTimeout = time.Hour
-	closed := dialSilently(t, serve(t, s), maxUnauthenticated+2)
+	closed := dialSilently(t, serve(t, s), camera.LobbySize+2)
 	await(t, "the end of one too many", closed)
 	await(t, "the end of the other", closed)
 }

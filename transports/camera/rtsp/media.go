@@ -1,14 +1,18 @@
 package rtsp
 
 import (
+	"errors"
 	"fmt"
+	"os"
 	"strings"
 	"unicode"
 
 	"github.com/bluenviron/gortsplib/v5/pkg/description"
 	"github.com/bluenviron/gortsplib/v5/pkg/format"
+	"github.com/bluenviron/gortsplib/v5/pkg/liberrors"
 	"github.com/bluenviron/mediacommon/v2/pkg/codecs/h264"
 	"github.com/bluenviron/mediacommon/v2/pkg/codecs/h265"
+	"github.com/pion/rtp"
 
 	"github.com/guantong-net/guantong/fusion/video"
 	"github.com/guantong-net/guantong/transports"
@@ -41,6 +45,20 @@ func findVideo(d *description.Session) (m *description.Media, f format.Format, c
 		t.Why = fmt.Sprintf("it codes as %s; set it to H.264", printable(strings.Join(unsupported, ", ")))
 	}
 	return nil, nil, 0, nil, t
+}
+
+// noting makes a track's packets count as signs of the sender's life.
+func noting(feed *camera.Feed, take func(*rtp.Packet)) func(*rtp.Packet) {
+	return func(p *rtp.Packet) {
+		feed.Arrived()
+		take(p)
+	}
+}
+
+// isTimeout reports whether the library has ended a stream because nothing came.
+func isTimeout(err error) bool {
+	return errors.As(err, new(liberrors.ErrClientTCPTimeout)) || errors.As(err, new(liberrors.ErrClientUDPTimeout)) ||
+		errors.As(err, new(liberrors.ErrServerSessionTimedOut)) || errors.Is(err, os.ErrDeadlineExceeded)
 }
 
 // formatOf describes our pictures to a player.

@@ -6,8 +6,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"io"
-	"net"
-	"net/netip"
 	"net/url"
 	"strings"
 	"time"
@@ -17,7 +15,7 @@ import (
 	"github.com/bluenviron/gortsplib/v5/pkg/headers"
 	"github.com/bluenviron/gortsplib/v5/pkg/liberrors"
 
-	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/transports/camera"
 )
 
 // challengeState is a connection's challenge, and the user who has answered it.
@@ -26,30 +24,24 @@ type challengeState struct {
 	nonce      string // empty: the random source failed
 	user       string // empty: nobody has logged in; guarded by Server.mu
 	loginTimer *time.Timer
+	leaveLobby func()
 }
 
 // OnConnOpen implements gortsplib.ServerHandlerOnConnOpen. It closes the connection if nobody logs in within
 // loginTimeout.
 func (s *Server) OnConnOpen(c *gortsplib.ServerHandlerOnConnOpenCtx) {
 	var nonce [16]byte
-	login := &challengeState{from: host(c.Conn.NetConn().RemoteAddr())}
+	login := &challengeState{from: camera.Origin(c.Conn.NetConn().RemoteAddr())}
 	if _, err := io.ReadFull(s.deps.Rand, nonce[:]); err == nil {
 		login.nonce = hex.EncodeToString(nonce[:])
 	}
+	login.leaveLobby = s.lobby.Enter(c.Conn.NetConn().RemoteAddr(), func() {
+		s.count("too_many", 1)
+		c.Conn.Close()
+	})
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	others := 0
-	for _, o := range s.conns {
-		if o.user == "" && o.from == login.from {
-			others++
-		}
-	}
 	s.conns[c.Conn] = login
-	if others >= maxUnauthenticated {
-		s.bad["refused"]++
-		c.Conn.Close()
-		return
-	}
 	login.loginTimer = time.AfterFunc(s.loginTimeout, func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
@@ -63,11 +55,31 @@ func (s *Server) OnConnOpen(c *gortsplib.ServerHandlerOnConnOpenCtx) {
 // OnConnClose implements gortsplib.ServerHandlerOnConnClose.
 func (s *Server) OnConnClose(c *gortsplib.ServerHandlerOnConnCloseCtx) {
 	s.mu.Lock()
-	defer s.mu.Unlock()
-	if p := s.conns[c.Conn]; p != nil && p.loginTimer != nil {
-		p.loginTimer.Stop()
-	}
+	login := s.conns[c.Conn]
 	delete(s.conns, c.Conn)
+	s.mu.Unlock()
+	if login != nil {
+		login.loginTimer.Stop()
+		login.leaveLobby()
+	}
+}
+
+// logIn notes a connection's user. It reports false if too many connections have one.
+func (s *Server) logIn(login *challengeState, user string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	others := 0
+	for _, o := range s.conns {
+		if o.user != "" && o != login {
+			others++
+		}
+	}
+	if others >= maxConns {
+		s.bad["too_many"]++
+		return false
+	}
+	login.user = user
+	return true
 }
 
 // admit authenticates a request (RFC 2617, digest with MD5). On failure res is the response to send, and an
@@ -99,9 +111,10 @@ func (s *Server) admit(c *gortsplib.ServerConn, req *base.Request) (acc Account,
 	}
 	if !loggedIn {
 		s.deps.Success(login.from, auth.Username)
-		s.mu.Lock()
-		login.user = auth.Username
-		s.mu.Unlock()
+		if !s.logIn(login, auth.Username) {
+			return Account{}, status(base.StatusServiceUnavailable), errors.New("rtsp: too many connections")
+		}
+		login.leaveLobby()
 	}
 	return acc, nil, nil
 }
@@ -134,13 +147,4 @@ func sameSource(u *base.URL, uri string) bool {
 	}
 	v, err := url.Parse(uri)
 	return err == nil && first(v.Path) == first(u.Path)
-}
-
-// host returns the address that limits apply to.
-func host(a net.Addr) string {
-	p, err := netip.ParseAddrPort(a.String())
-	if err != nil {
-		return a.String()
-	}
-	return identity.Subscriber(p.Addr().Unmap().WithZone("")).String()
 }

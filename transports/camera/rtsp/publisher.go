@@ -1,6 +1,8 @@
 package rtsp
 
 import (
+	"net"
+
 	"github.com/bluenviron/gortsplib/v5"
 	"github.com/bluenviron/gortsplib/v5/pkg/base"
 	"github.com/bluenviron/gortsplib/v5/pkg/description"
@@ -10,7 +12,6 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/video"
-	"github.com/guantong-net/guantong/fusion/video/frame"
 	"github.com/guantong-net/guantong/transports/camera"
 )
 
@@ -21,7 +22,8 @@ type publisher struct {
 	source    *video.Source
 	medium    *description.Media
 	format    format.Format
-	fitter    *frame.Fitter // adapts the camera's RTP packets for the switch
+	feed      *camera.Feed
+	from      net.Addr
 	mic       microphone
 	onSound   func(*rtp.Packet) // nil: there is no sound that we can decode
 	stopSound func()
@@ -33,16 +35,16 @@ func (s *Server) OnAnnounce(c *gortsplib.ServerHandlerOnAnnounceCtx) (*base.Resp
 	if res != nil { // the client isn't authenticated
 		return res, err
 	}
-	pub := &publisher{session: c.Session, account: acc}
-	var codec video.Codec
-	var sets [][]byte
-	if pub.medium, pub.format, codec, sets, err = findVideo(c.Description); err != nil {
-		return status(base.StatusUnsupportedMediaType), nil
-	}
-	pub.fitter = frame.NewFitter(codec, sets...)
+	pub := &publisher{session: c.Session, account: acc, from: c.Conn.NetConn().RemoteAddr()}
 	info, err := s.deps.Describe(acc.Unit, c.Path)
 	if err != nil {
 		return refusal(err), nil
+	}
+	var codec video.Codec
+	var sets [][]byte
+	if pub.medium, pub.format, codec, sets, err = findVideo(c.Description); err != nil {
+		s.noteEnd(info, pub.from, err)
+		return status(base.StatusUnsupportedMediaType), nil
 	}
 	pub.mic = microphoneOf(c.Description)
 	info.Codec, info.Online = codec, true
@@ -51,6 +53,8 @@ func (s *Server) OnAnnounce(c *gortsplib.ServerHandlerOnAnnounceCtx) (*base.Resp
 	if pub.source, err = s.deps.Switch.Add(info, pub); err != nil {
 		return refusal(err), nil // another account's source has this ID and stays
 	}
+	pub.feed = camera.NewFeed(pub.source)
+	pub.feed.Begin(codec, sets...)
 	pub.onSound, pub.stopSound = pub.mic.startFeed(pub.source, s.deps.Ears)
 	if pub.onSound == nil && pub.mic.coding != 0 { // there is sound, but we can't decode it
 		s.count("sound_unheard", 1)
@@ -96,13 +100,20 @@ func (s *Server) OnRecord(c *gortsplib.ServerHandlerOnRecordCtx) (*base.Response
 	if !ok {
 		return status(base.StatusBadRequest), nil
 	}
-	c.Session.OnPacketRTP(b.medium, b.format, func(p *rtp.Packet) {
-		b.fitter.Fit(p.SequenceNumber, p.Timestamp, p.Marker, p.Payload, b.source.Push)
-	})
+	c.Session.OnPacketRTP(b.medium, b.format, b.feed.Packet)
 	if b.onSound != nil {
-		c.Session.OnPacketRTP(b.mic.medium, b.mic.format, b.onSound)
+		c.Session.OnPacketRTP(b.mic.medium, b.mic.format, noting(b.feed, b.onSound))
 	}
 	return status(base.StatusOK), nil
+}
+
+// noteEnd gives the end of a publisher's stream its reason.
+func (s *Server) noteEnd(source video.Info, from net.Addr, why error) {
+	if isTimeout(why) {
+		why = camera.TroubleOf(video.NothingComes)
+	}
+	camera.LogEnd(s.deps.Log, source.Name, from, why)
+	s.endings.Note(source, why)
 }
 
 func (b *publisher) isPlayer() bool { return false }

@@ -14,7 +14,6 @@ import (
 
 	"github.com/bluenviron/gortsplib/v5"
 	"github.com/bluenviron/gortsplib/v5/pkg/base"
-	"golang.org/x/net/netutil"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/video"
@@ -59,11 +58,10 @@ type ServerConfig struct {
 
 // Limits of a Server.
 const (
-	maxConns            = 256
+	maxConns            = 256  // that have logged in
 	maxSessions         = 200  // players and cameras
 	writeQueue          = 2048 // packets; a key frame is sent all at once
 	idleAfter           = 30 * time.Second
-	maxUnauthenticated  = 32               // connections of one address without a log-in
 	loginTimeout        = 10 * time.Second // time to log in
 	rightsCheckInterval = 5 * time.Second  // how often the rights of all sessions are checked
 )
@@ -76,6 +74,8 @@ type Server struct {
 	cfg          ServerConfig
 	deps         Deps
 	loginTimeout time.Duration
+	lobby        camera.Lobby
+	endings      camera.Endings
 
 	mu       sync.Mutex
 	up       bool
@@ -106,13 +106,7 @@ func (s *Server) Run(ctx context.Context) error {
 	lib := &gortsplib.Server{
 		Handler: s, RTSPAddress: s.cfg.Listen, ReadTimeout: ioTimeout, WriteTimeout: ioTimeout,
 		IdleTimeout: idleAfter, WriteQueueSize: writeQueue, UDPReadBufferSize: udpBuffer,
-		Listen: func(_, address string) (net.Listener, error) {
-			l, err := transports.ListenTCP(ctx, address)
-			if err != nil {
-				return nil, err
-			}
-			return netutil.LimitListener(l, maxConns), nil
-		},
+		Listen: func(_, address string) (net.Listener, error) { return transports.ListenTCP(ctx, address) },
 	}
 	if s.cfg.Media != "" {
 		var err error
@@ -165,7 +159,7 @@ func (s *Server) Name() string { return "rtsp" }
 // State implements transports.Gateway.
 func (s *Server) State() transports.GatewayState {
 	st := s.listenerState()
-	camera.ShowFlaws(&st, s.publishedSources()...)
+	s.endings.Show(&st, s.publishedSources()...)
 	return st
 }
 
@@ -219,6 +213,10 @@ func (s *Server) OnSessionClose(c *gortsplib.ServerHandlerOnSessionCloseCtx) {
 	g := s.sessions[c.Session]
 	delete(s.sessions, c.Session)
 	s.mu.Unlock()
+	if b, ok := g.(*publisher); ok {
+		b.feed.Flush()
+		s.noteEnd(b.source.Info(), b.from, c.Error)
+	}
 	if g != nil {
 		g.close()
 	}
@@ -228,7 +226,12 @@ func (s *Server) OnSessionClose(c *gortsplib.ServerHandlerOnSessionCloseCtx) {
 func (s *Server) OnPacketsLost(c *gortsplib.ServerHandlerOnPacketsLostCtx) { s.count("lost", c.Lost) }
 
 // OnDecodeError implements gortsplib.ServerHandlerOnDecodeError.
-func (s *Server) OnDecodeError(*gortsplib.ServerHandlerOnDecodeErrorCtx) { s.count("undecodable", 1) }
+func (s *Server) OnDecodeError(c *gortsplib.ServerHandlerOnDecodeErrorCtx) {
+	s.count("undecodable", 1)
+	if b, ok := s.stateOf(c.Session).(*publisher); ok {
+		b.feed.Arrived()
+	}
+}
 
 // OnStreamWriteError implements gortsplib.ServerHandlerOnStreamWriteError.
 func (s *Server) OnStreamWriteError(*gortsplib.ServerHandlerOnStreamWriteErrorCtx) {

@@ -1,6 +1,7 @@
 package srt
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"fmt"
@@ -55,15 +56,14 @@ func New(c Config, sw *video.Switch) (*camera.Pull, error) {
 	}
 	c.Kind, c.Port = "srt", "srt://"+c.Address
 	return camera.NewPull(c.PullConfig, sw, func(p *camera.Pull) camera.Caller {
-		return &caller{cfg: c, demuxer: demuxer{source: p.Source(), soundHelper: c.Ears,
-			units: camera.Units{Push: p.Source().Push}, onKeyFrame: p.KeySeen, count: p.Count}}
+		return &caller{cfg: c, demuxer: newDemuxer(p.Source(), c.Ears, p.Count)}
 	})
 }
 
 // caller implements camera.Caller.
 type caller struct {
 	cfg     Config
-	demuxer demuxer
+	demuxer *demuxer
 }
 
 func options(latency time.Duration) gosrt.Config {
@@ -99,18 +99,27 @@ var errProbeDone = errors.New("srt: seen")
 
 // Look implements camera.Caller. It reads the beginning of the stream.
 func (c *caller) Look(ctx context.Context) (found camera.Found, err error) {
+	ctx, giveUp := context.WithCancel(ctx)
+	defer giveUp()
 	conn, release, err := c.dial(ctx)
 	if err != nil {
 		return found, err
 	}
 	defer release()
-	probe := c.demuxer // a copy, so that the probe leaves the stream's state alone
-	err = probe.demux(conn, func(f camera.Found) error {
+	defer time.AfterFunc(video.PictureTimeout, giveUp).Stop()
+	in := bufio.NewReader(conn)
+	if _, err := in.Peek(1); err != nil {
+		return found, camera.TroubleOf(video.NothingComes)
+	}
+	err = c.demuxer.demux(in, func(f camera.Found) error {
 		found = f
 		return errProbeDone
 	})
-	if errors.Is(err, errProbeDone) {
-		err = nil
+	switch {
+	case errors.Is(err, errProbeDone):
+		return found, nil
+	case ctx.Err() != nil:
+		return found, camera.TroubleOf(video.Unreadable)
 	}
 	return found, err
 }

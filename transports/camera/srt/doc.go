@@ -7,5 +7,5 @@
 //     none, a listed address.
 //   - Memory is bounded, even if a stream has no tables, no pictures or pictures without an end.
 //
-// Only cmd imports it. The protocol is implemented by gosrt, the transport stream by mediacommon.
+// Only cmd imports it. The protocol is implemented by gosrt, the transport stream by astits.
 package srt

@@ -19,7 +19,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/video"
 	"github.com/guantong-net/guantong/fusion/video/sound"
 	"github.com/guantong-net/guantong/transports"
-	"github.com/guantong-net/guantong/transports/camera"
 )
 
 const (
@@ -82,8 +81,7 @@ func NewDoor(c DoorConfig, sw *video.Switch) (*Door, error) {
 		if s.source, err = sw.Add(e.Info, s); err != nil {
 			return nil, err
 		}
-		s.demuxer = demuxer{source: s.source, soundHelper: c.Ears, units: camera.Units{Push: s.source.Push},
-			onKeyFrame: s.onKeyFrame, count: s.count}
+		s.demuxer = newDemuxer(s.source, c.Ears, s.count)
 		d.streams = append(d.streams, s)
 	}
 	return d, nil

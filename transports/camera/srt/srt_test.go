@@ -5,14 +5,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/netip"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/video"
+	"github.com/guantong-net/guantong/fusion/video/frame"
 	"github.com/guantong-net/guantong/fusion/video/sound"
 	"github.com/guantong-net/guantong/testbed/check/leaks"
 	"github.com/guantong-net/guantong/testbed/check/needs"
@@ -104,27 +107,66 @@ func freePort(t *testing.T) int {
 	return c.LocalAddr().(*net.UDPAddr).Port
 }
 
-// endless repeats the same data for ever.
-type endless struct{ data []byte }
+func newTestDemuxer(t testing.TB) *demuxer {
+	sw := video.New(video.Deps{})
+	source, err := sw.Add(video.Info{ID: fusion.ID{1}, Online: true}, camera.Unasked{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return newDemuxer(source, nil, func(string, uint64) {})
+}
 
-func (e endless) Read(b []byte) (int, error) { return copy(b, e.data), nil }
+func recordTestVideo(t *testing.T, codec string) []byte {
+	needs.Programs(t, "ffmpeg")
+	stream, err := exec.CommandContext(t.Context(), "ffmpeg", "-v", "error", "-f", "lavfi", "-i", "testsrc2=size=320x240", "-frames:v", "30",
+		"-pix_fmt", "yuv420p", "-c:v", codec, "-bf", "0", "-f", "mpegts", "-").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return stream
+}
 
-// TestAStreamWithoutPicturesEnds sends packets without any table.
-func TestAStreamWithoutPicturesEnds(t *testing.T) {
-	nullPackets := bytes.Repeat(append([]byte{0x47, 0x1f, 0xff, 0x10}, make([]byte, 184)...), 7)
-	p := demuxer{units: camera.Units{Push: func(*video.Packet) {}}, onKeyFrame: func() {}, count: func(string, uint64) {}}
-	err := p.demux(endless{nullPackets}, func(camera.Found) error { return nil })
-	var trouble *camera.Trouble
-	if !errors.As(err, &trouble) || trouble.Fault != transports.FaultNoPictures {
+func TestALostPacketCostsItsPicture(t *testing.T) {
+	stream := recordTestVideo(t, "libx264")
+	middle := len(stream) / packetSize / 2 * packetSize
+	for stream[middle+1] != 0x01 { // within a PES packet of PID 256
+		middle += packetSize
+	}
+	for want, b := range map[uint64][]byte{30: stream, 29: slices.Concat(stream[:middle], stream[middle+packetSize:])} {
+		d := newTestDemuxer(t)
+		_ = d.demux(bytes.NewReader(b), func(camera.Found) error { return nil })
+		if d.feed.Pictures() != want || d.feed.Losses() != 30-want {
+			t.Errorf("%d pictures and %d losses, want %d pictures", d.feed.Pictures(), d.feed.Losses(), want)
+		}
+	}
+}
+
+func TestAForeignCodecIsNamed(t *testing.T) {
+	d := newTestDemuxer(t)
+	err := d.demux(bytes.NewReader(recordTestVideo(t, "mpeg2video")), func(camera.Found) error { return nil })
+	if trouble, ok := errors.AsType[*camera.Trouble](err); !ok || !strings.HasPrefix(trouble.Why, "it codes as MPEG2") {
 		t.Errorf("it ended with %v", err)
+	}
+}
+
+func TestAPictureWithoutAnEndIsNotBuffered(t *testing.T) {
+	var stream []byte
+	for i := range 2 * frame.MaxPicture / packetSize {
+		stream = append(append(stream, syncOctet, 0x01, 0, 0x10|byte(i&0x0f)), make([]byte, packetSize-4)...)
+	}
+	stream[1] |= 0x40 // the first packet begins it
+	p := newPackets(bytes.NewReader(stream), func(uint16) {}, func() {})
+	p.want(256)
+	if n, _ := io.Copy(io.Discard, p); n < frame.MaxPicture || n > frame.MaxPicture*5/4 {
+		t.Errorf("%d octets have passed", n)
 	}
 }
 
 func FuzzPour(f *testing.F) {
 	// The beginning of a program association table.
 	f.Add([]byte{0x47, 0x40, 0, 0x10, 0, 0, 0xb0, 0x0d, 0, 1, 0xc1, 0, 0, 0, 1, 0xf0, 0})
-	f.Fuzz(func(_ *testing.T, b []byte) {
-		p := demuxer{units: camera.Units{Push: func(*video.Packet) {}}, onKeyFrame: func() {}, count: func(string, uint64) {}}
-		_ = p.demux(bytes.NewReader(b), func(camera.Found) error { return nil })
+	f.Fuzz(func(t *testing.T, b []byte) {
+		d := newTestDemuxer(t)
+		_ = d.demux(bytes.NewReader(b), func(camera.Found) error { return nil })
 	})
 }

@@ -28,7 +28,7 @@ type Stream struct {
 	log      *slog.Logger
 
 	demuxMu sync.Mutex // held by the connection whose pictures are being received
-	demuxer demuxer    // guarded by demuxMu
+	demuxer *demuxer   // guarded by demuxMu
 
 	mu      sync.Mutex
 	conn    gosrt.Conn // nil: the stream isn't arriving
@@ -54,20 +54,27 @@ func (s *Stream) receive(ctx context.Context, conn gosrt.Conn) {
 	}
 	s.demuxMu.Lock()
 	defer s.demuxMu.Unlock()
+	if info := s.source.Info(); !info.Online { // from now on the switch expects pictures
+		info.Codec, info.Online = 0, true
+		s.source.Change(info)
+	}
 	err := s.demuxer.demux(conn, func(f camera.Found) error {
 		s.mu.Lock()
 		s.codec, s.sound = f.Codec, f.Sound
 		s.mu.Unlock()
 		info := s.source.Info()
-		codecChanged := info.Codec != f.Codec && info.Codec != 0 && info.Online
-		info.Codec, info.Online = f.Codec, true
-		info.Powers = camera.WithSound(info.Powers, f.Sound, s.demuxer.soundHelper)
+		codecChanged := info.Codec != f.Codec && info.Codec != 0
+		info.Codec = f.Codec
+		info.Powers = camera.WithSound(info.Powers, f.Sound, s.demuxer.mic.Decoder)
 		s.source.Change(info)
 		if codecChanged {
-			s.source.Fail("codec_changed")
+			s.source.Fail(video.CodecChanged)
 		}
 		return nil
 	})
+	if flaw, _ := s.source.Flaw(); flaw.Fatal() {
+		err = camera.TroubleOf(flaw)
+	}
 	s.mu.Lock()
 	current := s.conn == conn
 	if current {
@@ -78,6 +85,12 @@ func (s *Stream) receive(ctx context.Context, conn gosrt.Conn) {
 		}
 	}
 	s.mu.Unlock()
+	if !current {
+		err = errors.New("another sender has the same stream ID now")
+	} else if ctx.Err() != nil {
+		err = errors.New("the server is stopping")
+	}
+	camera.LogEnd(s.log, s.Name(), conn.RemoteAddr(), err)
 	if current {
 		info := s.source.Info()
 		info.Online = false
@@ -100,8 +113,6 @@ func (s *Stream) count(reason string, n uint64) {
 	s.bad[reason] += n
 }
 
-func (s *Stream) onKeyFrame() {}
-
 // Name implements transports.Gateway.
 func (s *Stream) Name() string { return s.expected.Info.Name }
 
@@ -114,7 +125,7 @@ func (s *Stream) Run(ctx context.Context) error {
 // State implements transports.Gateway.
 func (s *Stream) State() transports.GatewayState {
 	st := s.connectionState()
-	camera.ShowFlaws(&st, s.source)
+	camera.ShowFlaw(&st, s.source)
 	return st
 }
 
@@ -127,7 +138,7 @@ func (s *Stream) connectionState() transports.GatewayState {
 	st := transports.GatewayState{Name: s.Name(), Kind: "srt", Port: s.port, Up: s.conn != nil, Since: s.since,
 		Bars: unknownBars, Bad: maps.Clone(s.bad)}
 	if s.codec != 0 {
-		st.Facts = camera.SoundFacts([]transports.Fact{{Name: "codec", Value: s.codec.String()}}, s.sound, s.demuxer.soundHelper)
+		st.Facts = camera.SoundFacts([]transports.Fact{{Name: "codec", Value: s.codec.String()}}, s.sound, s.demuxer.mic.Decoder)
 	}
 	if s.conn != nil {
 		var n gosrt.Statistics

@@ -38,6 +38,7 @@ export const zh = {
       transmitter: '不能发射', stuck: '信道被占', doubled: '身份重复', wrong_device: '设备不符', misconfigured: '与配置不符',
       overloaded: '超出容量',
       node_gone: '所在节点中断', no_pictures: '没有可用画面', b_frames: '画面卡顿（B 帧）',
+      no_stream: '收不到视频数据', no_idr: '浏览器不能播放',
     },
     why: {
       ...adapters.zh.why,
@@ -168,6 +169,7 @@ export const en: typeof zh = {
       doubled: 'duplicate identity', wrong_device: 'wrong device', misconfigured: 'wrong settings',
       overloaded: 'overloaded',
       node_gone: 'node down', no_pictures: 'no usable video', b_frames: 'stutters (B-frames)',
+      no_stream: 'nothing comes', no_idr: 'browsers can’t show it',
     },
     why: {
       ...adapters.en.why,

@@ -1,0 +1,72 @@
+package camera_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion/video"
+	"github.com/guantong-net/guantong/transports"
+)
+
+// deadPaths are the ways in which a connected sender gives nothing to show. send stands in for picture n.
+var deadPaths = []struct {
+	name, fault, why string
+	send             func(t *testing.T, far sender, n, at int)
+}{
+	{"silence", transports.FaultNoStream, "nothing comes", func(*testing.T, sender, int, int) {}},
+	{"noise", transports.FaultNoPictures, "what it sends cannot be read", func(_ *testing.T, far sender, _, at int) { far.noise(at) }},
+	{"only sound", transports.FaultNoPictures, "what it sends cannot be read", func(_ *testing.T, far sender, _, at int) { far.sound(at) }},
+	{"no key frame", transports.FaultNoPictures, "it sends, but no key frame", func(t *testing.T, far sender, n, at int) {
+		f := filmOf(t, video.H264, withIDR)
+		far.pictures(at, join(f.sets, f.pictures[1+n%(gop-1)]))
+	}},
+	{"the other codec", transports.FaultNoPictures, "it announces one codec", func(t *testing.T, far sender, n, at int) {
+		for _, slice := range filmOf(t, video.H265, withIDR).pictures[1+n%(gop-1)] {
+			far.pictures(at, join([][]byte{slice}))
+		}
+	}},
+	{"no IDR picture", transports.FaultNoIDR, "it sends no IDR", func(t *testing.T, far sender, n, at int) {
+		sendWhole(far, filmOf(t, video.H264, withIntra), n%filmSize, at)
+	}},
+}
+
+// TestEveryDeadPathIsNamedAtEveryDoor lets a path be dead from the start, work, and die again.
+func TestEveryDeadPathIsNamedAtEveryDoor(t *testing.T) {
+	good := filmOf(t, video.H264, withIDR)
+	filmOf(t, video.H264, withIntra)
+	filmOf(t, video.H265, withIDR)
+	for _, d := range doors {
+		for _, path := range deadPaths {
+			t.Run(d.name+"/"+path.name, func(t *testing.T) {
+				t.Parallel()
+				s := newSite(t)
+				gw, far := d.open(s, video.H264)
+				source, _ := s.watch(video.H264)
+				at := 0
+				until := func(fault, why string, step time.Duration, send func(n int)) {
+					t.Helper()
+					n := 0
+					s.await(fault+": "+why, func() bool {
+						send(n)
+						n, at = n+1, at+pictureMS
+						s.ahead.Add(int64(step))
+						s.sw.Tick()
+						st := gw.State()
+						return st.Fault == fault && strings.HasPrefix(st.Why, why) && source.Info().Flaw.String() == fault
+					})
+				}
+				for range 2 {
+					until(path.fault, path.why, 200*time.Millisecond, func(n int) { path.send(t, far, n, at) })
+					if path.fault != transports.FaultNoIDR && source.Works() {
+						t.Error("the source counts as working")
+					}
+					until("", "", 0, func(n int) { sendWhole(far, good, n%filmSize, at) })
+					if !source.Works() || !gw.State().Up {
+						t.Errorf("it works again, but is %+v", gw.State())
+					}
+				}
+			})
+		}
+	}
+}
