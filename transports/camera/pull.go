@@ -190,6 +190,8 @@ func (p *Pull) Run(ctx context.Context) error {
 		if t, ok := errors.AsType[*Trouble](err); ok && t.WrongPassword {
 			denials++
 			pause, markOffline = pauseAfterDenial(denials), true
+		} else if ok && t.Fault == transports.FaultNoStream {
+			markOffline = !p.isWatched() // it answers, and going offline would make its source forget the flaw
 		}
 		p.setState(err, markOffline)
 		interruptible := err == nil
