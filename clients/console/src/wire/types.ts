@@ -5314,6 +5314,7 @@ export interface VideoSource {
   numbers?: string[]
   folder?: string
   online: boolean
+  fault?: string
   powers?: ('steers' | 'records' | 'speaks' | 'sounds' | 'plays')[]
   steered_by?: string
 }
