@@ -485,13 +485,6 @@ func (d *Device) handleInvite(req *sip.Request) reply {
 				return
 			}
 			d.jobs.Go(func() { out.reports(func(b []byte, from int) { d.checkReport(b, uint32(ssrc), from, port) }) })
-			if d.cfg.Called != nil {
-				d.cfg.Called(func(timestamp uint32, marker bool, payload []byte) error {
-					return out.send(payloadPS, uint32(ssrc), timestamp, marker, payload)
-				})
-				<-ctx.Done()
-				return
-			}
 			d.sendClip(ctx, out, uint32(ssrc), kind == "Play", &f.speed)
 			if kind != "Play" && ctx.Err() == nil { // NotifyType 121 says that the recording has ended
 				_, _ = d.sendDocument(ctx, fmt.Sprintf("<Notify>\r\n<CmdType>MediaStatus</CmdType>\r\n<SN>9</SN>\r\n<DeviceID>%s</DeviceID>\r\n<NotifyType>121</NotifyType>\r\n</Notify>\r\n", req.To().Address.User))

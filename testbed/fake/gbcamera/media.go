@@ -178,6 +178,13 @@ const packetsAtOnce = 16
 
 // sendClip sends the clip until ctx ends: repeatedly if loop is set, otherwise once. Speed 0 is a pause.
 func (d *Device) sendClip(ctx context.Context, s *stream, ssrc uint32, loop bool, speed *atomic.Int64) {
+	if d.cfg.Called != nil {
+		d.cfg.Called(func(timestamp uint32, marker bool, payload []byte) error {
+			return s.send(payloadPS, ssrc, timestamp, marker, payload)
+		})
+		<-ctx.Done()
+		return
+	}
 	c, q := d.cfg.Clip, d.cfg.Quirks
 	w := ps.Writer{Video: ps.H264}
 	if d.cfg.Sound != nil {
