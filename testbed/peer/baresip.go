@@ -16,7 +16,7 @@ import (
 	"time"
 )
 
-// Phone configures a Baresip.
+// Phone configures a Baresip or a Linphone.
 type Phone struct {
 	User, Password string
 	Server         string   // host:port of the registrar
@@ -32,6 +32,9 @@ type Phone struct {
 	Trunk      bool           // it doesn't register
 	SingleCall bool           // it refuses a second call
 	Pauses     bool           // Play can stop its packets
+
+	Video  string // its only video codec: "H264" or "VP8"; empty: it has no video
+	Camera string // for baresip: the video file that it sends
 }
 
 // Baresip is a running baresip, controlled by its console. It records what it hears in WAV files.
@@ -92,6 +95,11 @@ func writeBaresip(dir string, p Phone, consolePort int) error {
 		modules = append(modules, "aubridge")
 	}
 	var b strings.Builder
+	if p.Video != "" {
+		modules = append(modules, map[string]string{"H264": "avcodec", "VP8": "vp8"}[p.Video], "avformat", "fakevideo", "snapshot")
+		fmt.Fprintf(&b, "video_source avformat,%s\nvideo_display fakevideo,nowhere\n", p.Camera)
+		b.WriteString("video_size 352x288\nvideo_fps 15\nvideo_bitrate 300000\n")
+	}
 	fmt.Fprintf(&b, "module_path /usr/lib/baresip/modules\n")
 	for _, m := range modules {
 		fmt.Fprintf(&b, "module %s.so\n", m)
@@ -126,6 +134,9 @@ func account(p Phone) string {
 	}
 	s := fmt.Sprintf("<sip:%s@%s;transport=%s>;auth_pass=%s;answermode=%s;audio_codecs=%s;regint=%d;ptime=20",
 		p.User, p.Server, cmp.Or(p.Transport, "udp"), p.Password, cmp.Or(p.AnswerMode, "manual"), codecs, expires)
+	if p.Video != "" {
+		s += ";video_codecs=" + p.Video
+	}
 	if p.SRTP {
 		s += ";mediaenc=srtp-mand"
 	}
@@ -187,6 +198,9 @@ func (b *Baresip) Dial(ctx context.Context, number string) error {
 	}
 	return b.Log().Wait(ctx, func(s string) bool { return strings.Count(s, "Call established") > before })
 }
+
+// Snapshot makes it save the next picture that it decodes, as PNG.
+func (b *Baresip) Snapshot(file string) error { return b.Command("snapshot_recv " + file) }
 
 // Heard returns the recordings of what it heard, oldest first.
 func (b *Baresip) Heard() []string {

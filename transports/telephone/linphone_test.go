@@ -16,11 +16,11 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
-func linphone(t *testing.T, p peer.Phone) *linphoneProgram {
+func linphone(t *testing.T, p peer.Phone) *peer.Linphone {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
-	l, err := startLinphone(ctx, context.WithoutCancel(t.Context()), t.TempDir(), p)
+	l, err := peer.StartLinphone(ctx, context.WithoutCancel(t.Context()), t.TempDir(), p)
 	if err != nil {
 		t.Fatal(err)
 	}
