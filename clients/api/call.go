@@ -17,6 +17,7 @@ type callRoutes struct {
 	base
 	desk     Desk
 	dialling *calls.Dialling
+	cameras  *calls.Cameras
 	masks    *dispatch.Masks
 	alerts   *dispatch.Alerts
 }
@@ -31,6 +32,9 @@ func (s *callRoutes) subject() subject {
 				summary: "Past calls, the newest first. With `unreturned=1`, the missed calls that wait for a call back."},
 			{pattern: "POST /calls", handler: withBody(s.placeCall), limit: 1 << 10,
 				summary: "Place a call. The site's number followed by 0000 calls the duty room."},
+			{pattern: "POST /calls/{id}/show", handler: withIDBody(s.showSource), right: identity.AdmitCall, limit: 1 << 10,
+				summary: "Send the video source `source` to the far end of a video call, in place of the one before. " +
+					"Without `source`, send none. The call's `video.sending` says whether pictures leave."},
 		}, s.callActionRoutes()...),
 		events: eventRules{
 			"call": seenIf(seesCallRecord),
@@ -132,6 +136,28 @@ func (s *callRoutes) actOnCall(action callAction) handler {
 		call, exists = s.desk.Call(id)
 		return callReply{call: call, ended: !exists}, nil
 	})
+}
+
+// showBody is the body of a request to send a source to a call.
+type showBody struct {
+	Source fusion.ID `json:"source,omitzero"` // a video source that the caller may watch
+}
+
+func (s *callRoutes) showSource(r *http.Request, id fusion.ID, b showBody) (callReply, error) {
+	c, detail := actorOf(r), ""
+	if !b.Source.IsZero() {
+		info, err := s.cameras.Info(c, b.Source)
+		if err != nil {
+			return callReply{}, err
+		}
+		detail = info.ID.String() + " " + info.Name
+	}
+	if err := s.desk.Show(r.Context(), id, c.AtSwitchboard(), b.Source); err != nil {
+		return callReply{}, err
+	}
+	s.audit.Action(c, "call.show", id.String(), detail)
+	call, exists := s.desk.Call(id)
+	return callReply{call: call, ended: !exists}, nil
 }
 
 // callReply is a call after an action. It is empty if the call has ended.

@@ -68,6 +68,7 @@ type Desk interface {
 	PickUp(ctx context.Context, id fusion.ID, by Actor) error
 	HandOn(ctx context.Context, id fusion.ID, by Actor, to fusion.Number) error
 	Admit(ctx context.Context, id fusion.ID, by Actor, group fusion.Number) error
+	Show(ctx context.Context, id fusion.ID, by Actor, source fusion.ID) error
 	Dismiss(ctx context.Context, id fusion.ID, by Actor) error
 	Call(id fusion.ID) (wire.CallInfo, bool)
 	Calls() []wire.CallInfo

@@ -320,6 +320,14 @@ func (c *Client) Admit(ctx context.Context, id fusion.ID, group fusion.Number) e
 	}, nil)
 }
 
+// Show sends a video source to the far end of a video call. Zero sends none.
+func (c *Client) Show(ctx context.Context, id, source fusion.ID) error {
+	body := struct {
+		Source fusion.ID `json:"source,omitzero"`
+	}{source}
+	return c.do(ctx, request{method: "POST", path: v1 + "/calls/" + id.String() + "/show", body: body, idempotencyKey: NewID()}, nil)
+}
+
 // Audit lists audit entries, beginning with a sequence number.
 func (c *Client) Audit(ctx context.Context, from uint64, limit int) ([]state.Audit, error) {
 	return list[state.Audit](ctx, c, "/audit", url.Values{"from": {strconv.FormatUint(max(1, from), 10)}}, limit)

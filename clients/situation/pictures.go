@@ -49,7 +49,7 @@ func choosePictures(sources []video.Info, alerts []state.Alert) (chosen []wire.S
 }
 
 func rankOf(x video.Info, alertRanks map[fusion.Number]int) int {
-	atDesk := x.Kind == video.Screen || (x.Kind == video.Console && x.Powers&video.Roams == 0)
+	atDesk := x.Kind == video.Screen || x.Kind == video.Call || (x.Kind == video.Console && x.Powers&video.Roams == 0)
 	isReplay, ofOtherSite := x.Powers&video.Plays != 0, x.Site != 0
 	rank, hasAlert := alertRanks[x.Unit]
 	switch {

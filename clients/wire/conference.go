@@ -35,6 +35,7 @@ type ConferenceDeed struct {
 	Number string    `json:"number,omitempty"`
 	Digits string    `json:"digits,omitempty"` // an outside number to call
 	Trunk  string    `json:"trunk,omitempty"`  // for outside digits
+	Video  bool      `json:"video,omitempty"`  // for the act "call": offer video to the telephones that are rung
 	Source fusion.ID `json:"source,omitzero"`  // the camera, for the act "show"
 	Text   string    `json:"text,omitempty"`   // for the acts "decide" and "note"
 }

@@ -9,7 +9,7 @@ import (
 type VideoSource struct {
 	ID     fusion.ID       `json:"id"`
 	Name   string          `json:"name"`             // the source's name
-	Kind   string          `json:"kind"`             // one of: console, screen, body, drone, mobile, fixed, field
+	Kind   string          `json:"kind"`             // one of: console, screen, body, drone, mobile, fixed, field, call
 	Codec  string          `json:"codec,omitempty"`  // h264, h265, vp8; absent until it has sent
 	Unit   fusion.Number   `json:"unit,omitempty"`   // the unit that carries it
 	Groups []fusion.Number `json:"groups,omitempty"` // the groups that it belongs to

@@ -249,6 +249,23 @@ type Placing struct {
 	// Real says that the call is no part of a running exercise, so it isn't marked and may use every trunk.
 	// It needs the right talk_anywhere.
 	Real bool `json:"real,omitempty"`
+	// Video offers H.264 to the called party. It needs the right talk_anywhere, like watching any source.
+	Video bool `json:"video,omitempty"`
+}
+
+// CallVideo is the video of a live call.
+type CallVideo struct {
+	// State is one of: offered, waiting (agreed, but no picture comes), on, refused (the far end has no H.264 or
+	// wants no video), insecure (it doesn't encrypt its video like its sound), no_room (too many video calls), lost
+	// (with the call's former server).
+	State  string    `json:"state"`
+	Source fusion.ID `json:"source,omitzero"` // the video source with the far end's picture
+	Shown  fusion.ID `json:"shown,omitzero"`  // the video source that was chosen for the far end
+	// Sending says how Shown is sent: moving, slower or stills. Any other word is the reason why it isn't, such as
+	// held, source_offline or codec_not_taken.
+	Sending string `json:"sending,omitempty"`
+	// Exceeds says that Shown needs more of H.264 than the far end has announced, so it may stay black there.
+	Exceeds bool `json:"exceeds,omitempty"`
 }
 
 // CallInfo is a live call.
@@ -275,6 +292,8 @@ type CallInfo struct {
 	Owner  fusion.Number `json:"owner,omitempty"` // the person whose mobile the system has dialled
 	// Away says why the party at another site doesn't hear now, one of: holding, silent.
 	Away string `json:"away,omitempty"`
+
+	Video *CallVideo `json:"video,omitempty"` // missing if neither end has asked for video
 
 	Exercise string `json:"exercise,omitempty"` // the exercise (演练) that it belongs to
 }

@@ -18,7 +18,7 @@ func (s *server) join() {
 	s.pictures = sitePictures{core: c, nodes: &s.nodes, storage: &s.storage, people: &s.people,
 		speech: &s.speech, watching: s.links.watching, replan: s.links.replan}
 	s.telephony = telephony{core: c, nodes: &s.nodes, people: &s.people, help: &s.help, speech: &s.speech,
-		equipment: &s.equipment, bridge: s.links.bridge, storeFile: s.pictures.storeClip}
+		equipment: &s.equipment, pictures: &s.pictures, bridge: s.links.bridge, storeFile: s.pictures.storeClip}
 	s.links = siteLinks{core: c, clock: &s.clock, nodes: &s.nodes, storage: &s.storage, people: &s.people,
 		help: &s.help, speech: &s.speech, pictures: &s.pictures, telephony: &s.telephony, equipment: &s.equipment}
 	s.enrolment = siteEnrolment{core: c, nodes: &s.nodes, links: &s.links}

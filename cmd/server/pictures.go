@@ -116,8 +116,10 @@ func (s *sitePictures) openRecordings(context.Context) (err error) {
 		Freed:    func() { s.node.Guard().Forget() }, // the next check measures the free space anew
 	}
 	// A source is recorded if the configuration says so, a conference shows it, or a requested clip needs it.
+	// A video call is recorded like its sound.
 	cfg.Always = func(i video.Info) bool {
-		return c.Records(i, s.isOwnSource(i)) || s.inConference(i) || s.clips.Films(i.ID)
+		own := s.isOwnSource(i)
+		return c.Records(i, own) || (own && i.Kind == video.Call) || s.inConference(i) || s.clips.Films(i.ID)
 	}
 	if s.videoRecorder, err = recorder.Open(cfg); err != nil {
 		return fmt.Errorf("pictures: %w", err)

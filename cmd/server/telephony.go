@@ -37,6 +37,7 @@ type telephony struct {
 	help      *helpCalls
 	speech    *siteSpeech
 	equipment *equipment
+	pictures  *sitePictures
 
 	bridge    func() *intersite.Bridge
 	storeFile func(ctx context.Context, name, kind string, r io.Reader) (state.Attachment, error)
@@ -62,7 +63,7 @@ func (s *telephony) openTelephone(context.Context) (err error) {
 		MinVersion: tls.VersionTLS12}
 	s.sip, err = telephone.New(c, telephone.Deps{
 		Colleagues: s.people.directory.Colleagues, Accounts: s.people.directory, Incoming: s.switchboard,
-		Events: s.switchboard, Log: s.log,
+		Events: s.switchboard, Log: s.log, Video: s.pictures.video, VideoChanged: s.switchboard.VideoChanged,
 		Told: s.telephones.Registered, Refused: s.telephones.Refused, Elsewhere: s.telephones.Elsewhere,
 		Resolve: resolveHost, Say: s.sayAtTelephone, Help: s.help.gate.Hear,
 		Emergency: func(dialled string) bool { return s.equipment.present().Emergencies().Emergency(dialled) != "" },

@@ -25,7 +25,7 @@ type siteCalls struct {
 func (d siteCalls) Place(ctx context.Context, id fusion.ID, by api.Actor, p wire.Placing) (wire.CallInfo, error) {
 	idAlreadyUsed, _ := state.Find(d.telephony.node, (*state.View).Used, id)
 	call := switchboard.CallRequest{ID: id, Used: idAlreadyUsed, To: p.To, Digits: p.Digits, Trunk: p.Trunk,
-		Group: p.Group, Floor: p.Floor, Real: p.Real}
+		Group: p.Group, Floor: p.Floor, Real: p.Real, Video: p.Video}
 	if n, found := state.Find(d.telephony.node, (*state.View).Notice, p.Notice); found {
 		// A call about a notice belongs to the notice's exercise. If there is none, the call is real.
 		call.Exercise = n.Exercise
@@ -109,5 +109,13 @@ func callInfo(c switchboard.Call) wire.CallInfo {
 		Position: c.Position, Group: c.Group, By: c.By, ByUnit: c.ByUnit, Talk: c.Talk, Floor: c.Floor,
 		Since: state.Millis(c.Since.UnixMilli()),
 		Cause: string(c.Cause), Exercise: c.Exercise, Owner: c.Owner, Away: string(c.Away),
+		Video: callVideo(c.Video),
 	}
+}
+
+func callVideo(v switchboard.Video) *wire.CallVideo {
+	if v.State == switchboard.NoVideo {
+		return nil
+	}
+	return &wire.CallVideo{State: string(v.State), Source: v.Source, Shown: v.Shown, Sending: v.Sending, Exceeds: v.Exceeds}
 }

@@ -51,6 +51,8 @@ type Call struct {
 
 	Away Away `json:",omitempty"` // why the other site's party doesn't hear now
 
+	Video Video `json:",omitzero"`
+
 	consoleGone bool // its dispatcher's console was closed before the call ended
 }
 

@@ -29,6 +29,7 @@ type CallRequest struct {
 	Trunk  string        // the trunk for Digits
 	Group  fusion.Number // the group that the called party joins when it answers, or 0
 	Floor  bool          // half-duplex, with a floor
+	Video  bool          // offer video to the called party
 	// Personal says that an answer is taken as the called person's, so the call isn't forwarded to a colleague.
 	Personal bool
 	// Owner is the person whose number Digits is. In the group the line stands for that person.
@@ -102,6 +103,9 @@ func (s *Switchboard) newConsoleCall(by User, req CallRequest) *liveCall {
 	c.Exercise = s.exerciseOf(req)
 	c.personal, c.Owner = req.Personal, req.Owner
 	c.rollCall, c.invited = req.RollCall, req.invites(by)
+	if req.Video {
+		c.Video.State = VideoOffered
+	}
 	return c
 }
 
@@ -496,5 +500,6 @@ func (s *Switchboard) restartWithNewID(c *liveCall) fusion.ID {
 	id := s.deps.NewID()
 	s.calls[id] = c
 	c.Answered, c.Cause = time.Time{}, ""
+	c.Video.Shown = fusion.ID{} // the dispatcher who chose it has left the call
 	return id
 }

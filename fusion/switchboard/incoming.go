@@ -110,6 +110,7 @@ func (s *Switchboard) toGroup(c *liveCall, group fusion.Number) {
 		return
 	}
 	opt.Via = "phone"
+	s.planVideo(c) // the answer accepts or refuses the caller's video
 	p, phase := c.calling, c.phase
 	s.background(func(ctx context.Context) {
 		if p.line.Answer(ctx) != nil {
@@ -189,6 +190,7 @@ func (s *Switchboard) ring(c *liveCall, to Target, onLine func(*party)) {
 	c.trunk = to.Trunk
 	c.foundNoLine = false
 	to.Automatic = to.Trunk != "" && c.isAutomatic()
+	to.Video = c.Video.State == VideoOffered && c.calling == nil && c.allowsVideo()
 	phase := c.phase
 	freed, err := false, s.checkFence(to.Trunk, c.Exercise) // the trunk may be closed to this exercise
 	if err == nil {

@@ -124,6 +124,7 @@ type Target struct {
 	Patient bool   // it may ring without a time limit
 	// Automatic says that no person makes the call, so it mustn't take a trunk's last line.
 	Automatic bool
+	Video     bool // offer video, if the line is a VideoLine
 
 	tieFrom *Caller // the caller, if Unit is at another site
 }

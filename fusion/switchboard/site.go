@@ -215,6 +215,11 @@ func (s *Site) Admit(ctx context.Context, id fusion.ID, by User, group fusion.Nu
 	return s.do(ctx, callAction{Call: id, Verb: "admit", By: by, To: group})
 }
 
+// Show sends a source to the far end of a video call. Zero sends none.
+func (s *Site) Show(ctx context.Context, id fusion.ID, by User, source fusion.ID) error {
+	return s.do(ctx, callAction{Call: id, Verb: "show", By: by, Source: source})
+}
+
 // do acts on a call, wherever it is served. If the call's node is gone, this node first takes the call over,
 // if possible.
 func (s *Site) do(ctx context.Context, action callAction) error {

@@ -180,6 +180,8 @@ type callAction struct {
 	By    User          `json:"by"`
 	To    fusion.Number `json:"to,omitempty"`
 	Place *CallRequest  `json:"place,omitempty"`
+
+	Source fusion.ID `json:"source,omitzero"` // for "show"
 }
 
 // perform carries out an action on a call of this node.
@@ -205,6 +207,8 @@ func (s *Switchboard) perform(action callAction) (err error) {
 		err = s.HandOn(action.Call, action.By, TransferTo{Number: action.To})
 	case "admit":
 		err = s.Admit(action.Call, action.By, action.To)
+	case "show":
+		err = s.Show(action.Call, action.Source)
 	default:
 		err = fusion.E(fusion.BadRequest, "bad_deed", "what is %q?", action.Verb)
 	}

@@ -83,6 +83,7 @@ const (
 	Mobile  Kind = "mobile"  // 布控球: a camera set up for an event
 	Fixed   Kind = "fixed"   // 固定摄像头
 	Field   Kind = "field"   // 野外终端: a field terminal's camera
+	Call    Kind = "call"    // 视频通话: the far end of a video call, such as a conference system
 )
 
 // CameraKinds returns the kinds of sources that are devices rather than consoles.

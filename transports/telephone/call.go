@@ -19,7 +19,7 @@ import (
 )
 
 // call is one telephone call and implements switchboard.Line. Once it is set up, its only goroutines are the two
-// that read its sockets.
+// that read its sockets, and three more if it has video.
 type call struct {
 	server    *Server
 	id        fusion.ID
@@ -32,6 +32,7 @@ type call struct {
 	secure    bool          // signalling runs over TLS
 	urgent    bool          // an emergency call: it may use the capacity that is kept free
 	automatic bool          // no person makes the call, so it mustn't take a trunk's last line
+	withVideo bool          // our INVITE offers video
 	adopted   bool          // it was taken over from another node
 
 	invite      *sip.Request          // the INVITE that called us; nil for an outgoing call
@@ -52,6 +53,7 @@ type call struct {
 	acks        chan struct{} // signals each ACK
 
 	speech speech
+	video  callVideo
 
 	mu               sync.Mutex
 	state            callState
@@ -238,6 +240,7 @@ func (c *call) finish(cause switchboard.Cause, tellFarEnd bool) {
 		seat.Leave()
 	}
 	c.media.close()
+	c.video.close()
 	c.server.background.Go(func() {
 		// First the switchboard, since telling a dead far end takes time.
 		c.events().Ended(c, cause)

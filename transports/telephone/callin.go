@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"net/netip"
-	"strconv"
 	"strings"
 	"time"
 	"unicode"
@@ -238,6 +237,7 @@ func (c *call) takeOffer(req *sip.Request) (int, string) {
 	if c.applySession(sess) != nil {
 		return 500, "Server Internal Error"
 	}
+	c.keepVideoOffer(offer)
 	c.offered = true
 	c.held = !sess.send // a caller that wants no speech has us on hold
 	return notRefused, ""
@@ -307,7 +307,7 @@ func (c *call) local(d *dialog) local {
 		c.origin = origin{ID: uint64(c.media.ssrc), Addr: addr}
 	}
 	c.origin.Version++
-	return local{addr: netip.AddrPortFrom(addr, c.media.port), origin: c.origin}
+	return local{addr: netip.AddrPortFrom(addr, c.media.port), origin: c.origin, video: c.videoLine()}
 }
 
 // Answer implements switchboard.Line. It repeats the 200 until the ACK comes (RFC 3261 §13.3.1.4).
@@ -359,25 +359,28 @@ func (c *call) buildOK(d *dialog) *sip.Response {
 	ct := sip.ContentTypeHeader("application/sdp")
 	res.AppendHeader(&ct)
 	if c.offered {
+		c.answerVideoOffer()
 		res.SetBody(c.local(d).answer(c.media.session()))
 		return res
 	}
-	res.SetBody(c.makeOffer(d, c.secure))
+	res.SetBody(c.makeOffer(d, c.secure, c.expectsVideoOffer()))
 	return res
 }
 
 // makeOffer offers all our codecs, with SRTP if the telephone signals over TLS.
-func (c *call) makeOffer(d *dialog, secure bool) []byte {
+func (c *call) makeOffer(d *dialog, secure, withVideo bool) []byte {
 	l := c.local(d)
+	l.video = nil
+	if withVideo {
+		l.video = c.offerVideo(secure)
+	}
 	c.mu.Lock()
 	previous := c.keys.offered // the SRTP keys of our earlier offer
 	c.mu.Unlock()
 	if secure && len(previous) > 0 {
 		l.keys = previous
 	} else if secure {
-		for i, s := range []suite{suiteGCM, suiteSHA1} {
-			l.keys = append(l.keys, newCrypto(strconv.Itoa(i+1), s))
-		}
+		l.keys = newKeys()
 	}
 	if secure {
 		c.mu.Lock()
@@ -411,7 +414,11 @@ func (c *call) takeAnswer(body []byte, secure bool) error {
 			return errNoAudio
 		}
 	}
-	return c.applySession(sess)
+	if err := c.applySession(sess); err != nil {
+		return err
+	}
+	c.agreeVideo(answer, secure)
+	return nil
 }
 
 // repeatOKUntilAck repeats the 200 at the intervals of RFC 3261 §13.3.1.4. Without an ACK within 64·T1 it

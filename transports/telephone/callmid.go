@@ -72,6 +72,9 @@ func (c *call) followSource(d *dialog, req *sip.Request) {
 	}
 	d.move(src, c.server.guard)
 	c.media.setSignalAddr(src.Addr())
+	if stream := c.video.opened(); stream != nil {
+		stream.media.setSignalAddr(src.Addr())
+	}
 }
 
 func (s *Server) onBye(req *sip.Request, tx sip.ServerTransaction) {
@@ -107,6 +110,9 @@ func (s *Server) onInfo(req *sip.Request, tx sip.ServerTransaction) {
 	c, _ := s.inCall(req, tx)
 	if c == nil {
 		return
+	}
+	if stream := c.video.opened(); stream != nil && asksForKeyFrame(req) {
+		stream.keyFrameRequested()
 	}
 	if len(req.Body()) == 0 || isIgnoredInfo(contentType(req)) {
 		s.respond(tx, sip.NewResponseFromRequest(req, 200, "OK", nil))
@@ -293,7 +299,11 @@ func (c *call) renegotiate(body []byte, ours []format) (session, error) {
 	if sess.addr.Addr().IsUnspecified() {
 		sess.addr, sess.rtcp = old.addr, old.rtcp
 	}
-	return sess, c.applySession(sess)
+	if err := c.applySession(sess); err != nil {
+		return sess, err
+	}
+	c.agreeVideo(d, c.secure)
+	return sess, nil
 }
 
 // takeMidCallAnswer takes the answer to an offer that we made during the call.
@@ -305,7 +315,7 @@ func (c *call) takeMidCallAnswer(body []byte) (session, error) {
 func (c *call) offerAgreedCodec(d *dialog) []byte {
 	s := c.media.session()
 	s.send, s.recv = true, true
-	return c.local(d).answer(s) // an answer has the same form, and lists just one codec
+	return c.local(d).unheld().answer(s) // an answer has the same form, and lists just one codec
 }
 
 // offerAllCodecs offers all our codecs, for an INVITE without an offer: the far end may be another telephone
@@ -358,7 +368,7 @@ func (c *call) tick(now time.Time) {
 	if c.silentFor() > c.server.cfg.Timers.PeerSilence {
 		c.server.background.Go(c.ping)
 	}
-	if last := c.lastReport.Load(); nowNs-last > int64(5*time.Second) {
+	if last := c.lastReport.Load(); nowNs-last > int64(reportEvery) {
 		c.lastReport.Store(nowNs)
 		c.media.report(now) // RTCP
 	}

@@ -3,6 +3,7 @@ package telephone
 import (
 	"context"
 	"net/netip"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -75,7 +76,8 @@ func (s *Server) dialUnit(to dialTarget) (*call, error) {
 			to:   party{"", sip.Uri{Scheme: "sip", User: acc.User, Host: host}},
 		})
 	}
-	c, err := s.newOutgoingCall(acc, nil, branches[0].dest.Addr(), dialTarget{standing: to.standing})
+	c, err := s.newOutgoingCall(acc, nil, branches[0].dest.Addr(),
+		dialTarget{Target: switchboard.Target{Video: to.Video}, standing: to.standing})
 	if err != nil {
 		return nil, err
 	}
@@ -123,7 +125,7 @@ func (s *Server) newOutgoingCall(acc Account, t *trunk, peer netip.Addr, to dial
 	}
 	c.media.signalAddr = peer
 	c.urgent = to.Patient // Patient lets a call ring without a limit, and such a call counts as urgent
-	c.automatic = to.Automatic
+	c.automatic, c.withVideo = to.Automatic, to.Video
 	if to.standing {
 		c.standing = newStandingCall(c)
 	}
@@ -228,11 +230,12 @@ func (c *call) ring(ctx context.Context, b branch) int {
 }
 
 // sendInvite sends the INVITE. It sends it again with credentials when challenged, to a new number when
-// redirected, with a longer session interval when asked for one, and without SRTP when that was refused.
+// redirected, with a longer session interval when asked for one, and without video or SRTP when the offer was refused.
 func (c *call) sendInvite(ctx context.Context, b branch, d *dialog) int {
 	secure, credentials := d.transport == "TLS", b.trunk.proof()
+	withVideo := c.withVideo
 	for range maxAttempts {
-		req := c.buildInvite(d, b, secure)
+		req := c.buildInvite(d, b, secure, withVideo)
 		credentials.Add(req)
 		d.keepCredentials(req)
 		res, tryUDP := c.awaitFinal(ctx, req, d, secure, b)
@@ -258,8 +261,10 @@ func (c *call) sendInvite(ctx context.Context, b branch, d *dialog) int {
 				return res.StatusCode
 			}
 			credentials = b.trunk.proof() // credentials are valid for one number only
+		case withVideo && slices.Contains([]int{415, 488, 606}, res.StatusCode): // give up the video before the SRTP
+			withVideo = false
 		case res.StatusCode == 488 && secure: // repeat without SRTP
-			secure = false
+			secure, withVideo = false, c.withVideo
 		default:
 			return res.StatusCode
 		}
@@ -299,7 +304,7 @@ func dialable(digits string) bool {
 // maxAttempts is how often at most an INVITE is sent again because of its answers.
 const maxAttempts = 6
 
-func (c *call) buildInvite(d *dialog, b branch, secure bool) *sip.Request {
+func (c *call) buildInvite(d *dialog, b branch, secure, withVideo bool) *sip.Request {
 	req := c.server.inDialog(d, sip.INVITE, nextCSeq)
 	req.AppendHeader(sip.NewHeader("Allow", allowed))
 	req.AppendHeader(sip.NewHeader("Supported", supported))
@@ -313,7 +318,7 @@ func (c *call) buildInvite(d *dialog, b branch, secure bool) *sip.Request {
 	}
 	ct := sip.ContentTypeHeader("application/sdp")
 	req.AppendHeader(&ct)
-	req.SetBody(c.makeOffer(d, secure))
+	req.SetBody(c.makeOffer(d, secure, withVideo))
 	return req
 }
 

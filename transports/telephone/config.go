@@ -14,6 +14,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/inbox"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/switchboard"
+	"github.com/guantong-net/guantong/fusion/video"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
@@ -120,6 +121,11 @@ type Deps struct {
 	Now      func() time.Time // default time.Now
 	// Resolves the hosts of trunks; nil: they must be addresses.
 	Resolve func(ctx context.Context, host string) ([]netip.Addr, error)
+
+	// Video gets the far ends' pictures, and has the sources to send them. Without it calls have sound alone.
+	// VideoChanged is Switchboard.VideoChanged.
+	Video        *video.Switch
+	VideoChanged func(switchboard.Line)
 
 	// Emergency reports whether dialled text leads to an emergency number. Such calls may use the capacity
 	// that is kept free. It may be nil.

@@ -11,6 +11,7 @@
 //   - A leg that only listens costs no timer, no ticker and no allocation per packet.
 //   - Media is accepted only from where the signalling says, or from the source that it was latched to.
 //     Nobody can take over a call.
+//   - Video follows the rules of the sound, and never fails a call: the call then has sound alone.
 //   - SRTP keys travel only over TLS. Secrets are never logged.
 //   - A call ends when its peer stops answering OPTIONS, not because it is silent.
 //

@@ -30,12 +30,12 @@ func parseInfo(contentType string, body []byte) (key byte, ok bool) {
 	return 0, false
 }
 
-// isIgnoredInfo reports whether an INFO needs no action: telephones with a screen ask for a new video frame,
-// and exchanges pass on messages of their telephones.
+// isIgnoredInfo reports whether an INFO is accepted without a key in it: telephones with a screen control the
+// video, and exchanges pass on messages of their telephones.
 func isIgnoredInfo(contentType string) bool {
 	typ, _, _ := strings.Cut(strings.ToLower(contentType), ";")
 	switch strings.TrimSpace(typ) {
-	case "application/media_control+xml", "application/isup", "application/qsig", "application/broadsoft", "message/sipfrag":
+	case mediaControl, "application/isup", "application/qsig", "application/broadsoft", "message/sipfrag":
 		return true
 	}
 	return false

@@ -30,6 +30,7 @@ type media struct {
 	// Where signalling comes from; media may come from there too if the description names a private address.
 	signalAddr netip.Addr
 	sink       receiver
+	pictures   pictureReceiver // takes the place of sink if this is the call's video
 
 	splicer voice.Splicer // keeps the numbering continuous; only for the goroutine that reads RTP
 
@@ -152,6 +153,13 @@ func (m *media) unlatch(to netip.AddrPort) {
 	m.sender.aim(to) // sets the destination
 }
 
+// signalSource returns the address that signalling comes from.
+func (m *media) signalSource() netip.Addr {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.signalAddr
+}
+
 // setSignalAddr says that signalling, and so speech, comes from another address now.
 func (m *media) setSignalAddr(from netip.Addr) {
 	m.mu.Lock()
@@ -244,6 +252,10 @@ func (m *media) handleDatagram(b []byte, src netip.AddrPort, p *voice.Packet) {
 		}
 	}
 	packet, ok := parseRTP(b)
+	if ok && m.pictures != nil {
+		m.handlePicture(packet, src)
+		return
+	}
 	f, isAgreedType := m.agreed.format(packet.pt)
 	knownType := isAgreedType || packet.pt == comfortNoise
 	if !ok || len(packet.payload) > codec.MaxPayload || !knownType {
@@ -357,7 +369,7 @@ func (s *mediaStats) countReceived(r rtpPacket) (newest bool) {
 }
 
 func (m *media) readRTCP() {
-	buf := make([]byte, 512)
+	buf := make([]byte, rtpMax)
 	for failures := 0; failures < maxReadFailures; {
 		n, src, err := m.rtcp.ReadFromUDPAddrPort(buf)
 		if errors.Is(err, net.ErrClosed) {
@@ -400,7 +412,10 @@ func (m *media) handleRTCP(b []byte) {
 		return
 	}
 	m.lastReceived.Store(m.at(m.now()))
-	if bye {
+	if m.pictures != nil && hasKeyRequest(b) {
+		m.pictures.keyFrameRequested()
+	}
+	if bye && m.sink != nil {
 		m.sink.streamEnded()
 	}
 }

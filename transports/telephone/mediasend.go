@@ -53,7 +53,7 @@ func (m *media) forward(p *voice.Packet, buf *scratch, n int, now time.Time) {
 
 // elapsed returns the time since the last packet in units of the codec's clock, at least 20 ms.
 func (m *media) elapsed(now time.Time) uint32 {
-	clock := int64(m.agreed.codec.Clock())
+	clock := int64(m.agreed.clock())
 	d := m.at(now) - m.lastSent.Load()
 	if m.lastSent.Load() == 0 || d < 0 || d > int64(24*time.Hour) {
 		d = 0
@@ -61,7 +61,7 @@ func (m *media) elapsed(now time.Time) uint32 {
 	return uint32(max(d*clock/int64(time.Second), clock/framesPerSecond))
 }
 
-// emit sends one packet of speech. The caller holds the lock.
+// emit sends one packet of the agreed payload type. The caller holds the lock.
 func (m *media) emit(buf *scratch, n int, marker bool, step uint16, advance uint32, now time.Time) {
 	m.emitAs(m.agreed.pt, buf, n, marker, step, advance, now)
 }
@@ -111,39 +111,48 @@ func (m *media) resetStream() {
 	m.mu.Unlock()
 }
 
+// reportEvery is the time between two RTCP reports.
+const reportEvery = 5 * time.Second
+
 // report sends an RTCP report (RFC 3550 §6.4).
 func (m *media) report(now time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	m.sendReport(nil, now)
+}
+
+// sendReport sends a report with further RTCP packets behind it, and reports whether it has left. The caller holds the
+// lock.
+func (m *media) sendReport(more []byte, now time.Time) bool {
 	if !m.negotiated || m.closed {
-		return
+		return false
 	}
 	sinceSent := m.at(now) - m.lastSent.Load()
 	r := report{
 		ssrc: m.ssrc, peer: m.stats.peerSSRC, ntp: ntp(now), packets: m.stats.packets, octets: m.stats.octets,
-		rtpTime: m.ts + uint32(sinceSent*int64(m.agreed.codec.Clock())/int64(time.Second)),
+		rtpTime: m.ts + uint32(sinceSent*int64(m.agreed.clock())/int64(time.Second)),
 		highest: m.stats.highest, sent: m.stats.packets > 0, heard: m.stats.received > 0,
 	}
 	if expected := m.stats.highest - m.stats.firstSeq + 1; r.heard && expected > m.stats.received {
 		r.lost = expected - m.stats.received
 	}
-	b := r.append(make([]byte, 0, 128))
+	b := append(r.append(make([]byte, 0, 128)), more...)
 	if m.srtpOut != nil {
 		var err error
 		if b, err = m.srtpOut.sealRTCP(b); err != nil {
-			return
+			return false
 		}
 	}
 	if m.agreed.mux { // RTCP shares the RTP port
-		m.sender.send(b)
-		return
+		return m.sender.send(b)
 	}
 	to := m.agreed.rtcp
 	behindNAT := m.latched && m.peer.Addr() != m.agreed.addr.Addr() // its RTP doesn't come from where it said
 	if behindNAT {
-		return // through a NAT only the RTP port can be reached
+		return false // through a NAT only the RTP port can be reached
 	}
-	_, _ = m.rtcp.WriteToUDPAddrPort(b, to)
+	_, err := m.rtcp.WriteToUDPAddrPort(b, to)
+	return err == nil
 }
 
 // ntp converts a time to a 64-bit NTP timestamp (RFC 3550 §4).

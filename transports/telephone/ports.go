@@ -51,6 +51,14 @@ func (p *ports) pair() (rtp, rtcp *net.UDPConn, err error) {
 	return nil, nil, fusion.E(fusion.Busy, "rtp_ports_used_up", "no free pair in %s", fmt.Sprintf("%d-%d", p.low, p.high))
 }
 
+// halfFree reports whether more than half of the pairs are free.
+func (p *ports) halfFree() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	pairs := (int(p.high) - int(p.low) + 1) / 2
+	return 2*len(p.used) < pairs
+}
+
 func (p *ports) free(port uint16) {
 	p.mu.Lock()
 	delete(p.used, port)

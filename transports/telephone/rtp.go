@@ -21,11 +21,20 @@ const (
 // RTCP packet types.
 const (
 	rtcpFirstType = 192
+	rtcpOldFIR    = 192 // RFC 2032
 	rtcpSR        = 200
 	rtcpRR        = 201
 	rtcpSDES      = 202
 	rtcpBye       = 203
+	rtcpFeedback  = 206 // about the payload (RFC 4585)
 	rtcpLastType  = 223
+)
+
+// Kinds of rtcpFeedback, in the first octet.
+const (
+	feedbackMask = 0x1f
+	feedbackPLI  = 1
+	feedbackFIR  = 4
 )
 
 // rtpPacket is a parsed packet. Its payload is a slice of the datagram.
@@ -84,6 +93,17 @@ func parseRTCP(b []byte) (bye, ok bool) {
 		b, ok = b[n:], true
 	}
 	return bye, ok
+}
+
+// hasKeyRequest reports whether a compound packet that parseRTCP has accepted asks for a key frame.
+func hasKeyRequest(b []byte) bool {
+	for ; len(b) > 0; b = b[4*(1+int(binary.BigEndian.Uint16(b[2:]))):] {
+		kind := b[0] & feedbackMask
+		if b[1] == rtcpOldFIR || (b[1] == rtcpFeedback && (kind == feedbackPLI || kind == feedbackFIR)) {
+			return true
+		}
+	}
+	return false
 }
 
 // report is the content of an RTCP report that we send.

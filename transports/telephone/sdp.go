@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/guantong-net/guantong/fusion/video"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
@@ -24,6 +25,16 @@ type session struct {
 	in, out  *crypto  // the peer's SRTP key and ours; nil without SRTP
 	media    []string // the peer's media lines, each in refused form (port 0); empty before the first SDP
 	index    int      // which of them is the speech
+
+	video *videoSession // set if this is the session of the call's video, which has no codec
+}
+
+// clock returns the RTP clock of what we send, in Hz.
+func (s *session) clock() int {
+	if s.video != nil {
+		return video.ClockRate
+	}
+	return s.codec.Clock()
 }
 
 // format returns the meaning of one of the peer's payload types.
@@ -87,7 +98,7 @@ func agree(d description, codecs []codec.ID, tls bool) (session, error) {
 // agree picks the peer's first format that we support, with telephone-events on the same clock, and the
 // peer's SRTP key (RFC 3264 §6.1). The peer may also send any other codec that both sides know (RFC 3264 §7).
 func (a audio) agree(codecs []codec.ID, tls bool) (session, error) {
-	s := session{addr: a.addr, rtcp: a.rtcp, mux: a.mux, send: a.recv, recv: a.send}
+	s := a.session()
 	for _, f := range a.formats {
 		if f.event || slices.Contains(codecs, f.id) {
 			s.inbound = append(s.inbound, f)
@@ -207,16 +218,27 @@ type local struct {
 	addr   netip.AddrPort
 	origin origin
 	keys   []crypto
+	video  *localVideo // nil: none
+}
+
+// unheld returns our side for an offer, which proposes both directions whatever was agreed before.
+func (l local) unheld() local {
+	if l.video != nil {
+		line := *l.video
+		line.send, line.recv = true, true
+		l.video = &line
+	}
+	return l
 }
 
 // offer writes an offer of these codecs, with the media lines that the call already has.
 func (l local) offer(codecs []codec.ID, current session) []byte {
 	firstOffer := current.codec == codec.None
 	current.mux = current.mux || firstOffer
-	return l.write(offerFormats(codecs, current), l.keys, "sendrecv", current)
+	return l.unheld().write(offerFormats(codecs, current), l.keys, "sendrecv", current)
 }
 
-// answer writes our answer to an agreed description. It refuses all media lines but the speech.
+// answer writes our answer to an agreed description. It refuses all media lines but the speech and the video.
 func (l local) answer(s session) []byte {
 	list := []format{{pt: s.pt, id: s.codec, clock: s.codec.Clock()}}
 	if f, ok := s.format(s.event); ok && s.hasEvent {
@@ -234,14 +256,20 @@ func (l local) write(formats []format, keys []crypto, dir string, s session) []b
 	o := l.origin
 	fmt.Fprintf(&b, "v=0\r\no=- %d %d IN %s %s\r\ns=-\r\nc=IN %s %s\r\nt=0 0\r\n", o.ID, o.Version, family(o.Addr), o.Addr, family(l.addr.Addr()), l.addr.Addr())
 	for i, m := range s.media {
-		if i == s.index {
+		switch {
+		case i == s.index:
 			l.speech(&b, formats, keys, dir, s.mux)
-		} else {
+		case l.video != nil && i == l.video.index:
+			l.video.write(&b)
+		default:
 			fmt.Fprintf(&b, "m=%s\r\n", m)
 		}
 	}
 	if len(s.media) == 0 {
 		l.speech(&b, formats, keys, dir, s.mux)
+		if l.video != nil {
+			l.video.write(&b)
+		}
 	}
 	return []byte(b.String())
 }

@@ -41,30 +41,42 @@ type description struct {
 	media []string // all media lines, with port 0 to refuse them in an answer: "image 0 udptl t38"
 	audio          // the first line with speech over RTP
 	more  []audio  // the others: many telephones offer the same speech with and without SRTP
+	video []videoLine
 }
 
 // audio is one media line with speech over RTP.
 type audio struct {
-	index   int // its position among the media lines
+	endpoint
 	formats []format
+}
+
+// endpoint is where and how a media line wants its RTP.
+type endpoint struct {
+	index   int            // its position among the media lines
 	addr    netip.AddrPort // without an IP address if the peer gives none
 	rtcp    netip.AddrPort
 	mux     bool
 	secure  bool // RTP/SAVP
 	cryptos []crypto
 	send    bool // the peer sends
-	recv    bool // the peer wants to hear
+	recv    bool // the peer wants to receive
+}
+
+// session returns our side of a session with the endpoint, still without formats and keys.
+func (e endpoint) session() session {
+	return session{addr: e.addr, rtcp: e.rtcp, mux: e.mux, send: e.recv, recv: e.send}
 }
 
 // section is a part of an SDP as written: the head, or a media line with its attributes.
 type section struct {
 	media      []string // fields of the m= line: kind, port, protocol, formats
 	connection string   // value of the c= line
+	bandwidths []string // values of the b= lines
 	attributes []string // values of the a= lines
 }
 
 // parseSDP reads an offer or answer (RFC 4566, RFC 3264) as devices write them: only the parts that we need
-// must be right. It keeps fax, video and other media lines, so that the answer can refuse each of them.
+// must be right. It keeps all media lines, so that the answer can refuse those that we don't use.
 func parseSDP(b []byte) (d description, err error) {
 	if len(b) > maxSDP {
 		return d, fmt.Errorf("%w: %d bytes", errBadSDP, len(b))
@@ -76,7 +88,13 @@ func parseSDP(b []byte) (d description, err error) {
 	var lines []audio
 	for i, m := range list {
 		d.media = append(d.media, m.refused())
-		if !m.speech() {
+		if m.isMainVideo() {
+			if v, err := m.video(head); err == nil { // a bad video line costs only the video
+				v.index = i
+				d.video = append(d.video, v)
+			}
+		}
+		if !m.carries("audio") {
 			continue
 		}
 		a, err := m.audio(head)
@@ -105,6 +123,8 @@ func sections(text string) (head section, media []section) {
 			current = &media[len(media)-1]
 		case "c":
 			current.connection = value
+		case "b":
+			current.bandwidths = append(current.bandwidths, value)
 		case "a":
 			current.attributes = append(current.attributes, value)
 		}
@@ -151,16 +171,32 @@ func (m section) port() int {
 	return n
 }
 
-// speech reports whether the line offers speech over RTP.
-func (m section) speech() bool {
+// carries reports whether the line offers "audio" or "video" over RTP.
+func (m section) carries(kind string) bool {
 	switch strings.ToUpper(m.field(fieldProtocol)) {
 	case "RTP/AVP", "RTP/SAVP", "RTP/AVPF", "RTP/SAVPF":
-		return strings.EqualFold(m.field(fieldKind), "audio") && m.port() != 0
+		return strings.EqualFold(m.field(fieldKind), kind) && m.port() != 0
 	}
 	return false
 }
 
 func (m section) audio(head section) (a audio, err error) {
+	names := make(map[string]string)
+	if a.endpoint, err = m.endpoint(head, names); err != nil {
+		return a, err
+	}
+	for _, f := range m.formats() {
+		if pt, err := strconv.ParseUint(f, 10, 7); err == nil {
+			if known, ok := formatOf(uint8(pt), names[f]); ok {
+				a.formats = append(a.formats, known)
+			}
+		}
+	}
+	return a, nil
+}
+
+// endpoint reads what all kinds of lines have. names collects the rtpmap lines by payload type.
+func (m section) endpoint(head section, names map[string]string) (a endpoint, err error) {
 	port := m.port()
 	if port < 0 || port > 65535 {
 		return a, fmt.Errorf("%w: port %q", errBadSDP, m.field(fieldPort))
@@ -174,20 +210,12 @@ func (m section) audio(head section) (a audio, err error) {
 	for _, attribute := range head.attributes {
 		a.direction(attribute)
 	}
-	names := make(map[string]string)
 	for _, attribute := range m.attributes {
 		a.direction(attribute)
 		a.attribute(attribute, names)
 	}
 	if host.IsValid() && host.IsUnspecified() {
 		a.recv = false // the old way to put a call on hold (RFC 3264 §8.4)
-	}
-	for _, f := range m.formats() {
-		if pt, err := strconv.ParseUint(f, 10, 7); err == nil {
-			if known, ok := formatOf(uint8(pt), names[f]); ok {
-				a.formats = append(a.formats, known)
-			}
-		}
 	}
 	return a, nil
 }
@@ -207,7 +235,7 @@ func connectionAddr(value string) netip.Addr {
 	return addr.Unmap().WithZone("")
 }
 
-func (a *audio) direction(attribute string) {
+func (a *endpoint) direction(attribute string) {
 	switch strings.ToLower(attribute) {
 	case "sendrecv":
 		a.send, a.recv = true, true
@@ -221,7 +249,7 @@ func (a *audio) direction(attribute string) {
 }
 
 // attribute reads one a= line. names collects the rtpmap lines by payload type.
-func (a *audio) attribute(text string, names map[string]string) {
+func (a *endpoint) attribute(text string, names map[string]string) {
 	key, value, _ := strings.Cut(text, ":")
 	value = strings.TrimSpace(value)
 	switch strings.ToLower(key) {

@@ -48,6 +48,8 @@ type Server struct {
 	ua        *sipgo.UserAgent
 	client    *sipgo.Client
 
+	videoCalls atomic.Int32 // calls that have ports for video
+
 	udp         *net.UDPConn
 	tcp, tls    net.Listener
 	opened      map[string]*sipstack.Opened // connections that we open to trunks, by network

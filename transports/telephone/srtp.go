@@ -51,6 +51,9 @@ func (p *srtpPair) seal(dst, b []byte) ([]byte, error) { return p.ctx.EncryptRTP
 
 func (p *srtpPair) sealRTCP(b []byte) ([]byte, error) { return p.ctx.EncryptRTCP(nil, b, nil) }
 
+// newKeys makes the keys of an offer, one for each suite.
+func newKeys() []crypto { return []crypto{newCrypto("1", suiteGCM), newCrypto("2", suiteSHA1)} }
+
 // newCrypto makes a key for our side.
 func newCrypto(tag string, s suite) crypto {
 	k, salt := s.keyBytes()

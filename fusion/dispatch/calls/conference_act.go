@@ -22,6 +22,7 @@ type ConferenceDeed struct {
 	Number string
 	Digits string    // an outside number to call
 	Trunk  string    // for outside digits
+	Video  bool      // for the act "call": offer video to the telephones that are rung
 	Source fusion.ID // the camera, for the act "show"
 	Text   string    // for the acts "decide" and "note"
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch"
+	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
@@ -15,6 +16,9 @@ import (
 func (c *Conferences) Call(
 	ctx context.Context, by *dispatch.Actor, id fusion.ID, x state.Conference, q ConferenceDeed,
 ) error {
+	if err := by.Need(identity.TalkAnywhere); q.Video && err != nil {
+		return err
+	}
 	q.Digits = c.Dialling.Digits(q.Digits)
 	cameras, err := c.resolveNumber(by, &q)
 	if err != nil {
@@ -58,7 +62,7 @@ func (c *Conferences) Ring(
 	ctx context.Context, by *dispatch.Actor, id fusion.ID, x state.Conference, q ConferenceDeed,
 ) (failure error) {
 	place := func(number string, p Placing) {
-		p.Group = x.Group
+		p.Group, p.Video = x.Group, q.Video
 		if err := c.Place(ctx, id.Derive("ring"+number), by.AtSwitchboard(), p); err != nil {
 			failure = err
 			return

@@ -30,6 +30,8 @@ type Placing struct {
 	// Real says that the call is no part of a running exercise, so it isn't marked and may use every trunk.
 	// It needs the right talk_anywhere.
 	Real bool
+	// Video offers H.264 to the called party. It needs the right talk_anywhere, like watching any source.
+	Video bool
 }
 
 // Digits removes the blanks and dashes of a number such as 138 0013 8000. Other text stays, since an
@@ -54,8 +56,8 @@ func (d *Dialling) MayPlace(by *dispatch.Actor, p Placing) error {
 			return err
 		}
 	}
-	// Real exempts the call from a running exercise.
-	if err := by.Need(identity.TalkAnywhere); p.Real && err != nil {
+	// Real exempts the call from a running exercise, and only dispatchers may watch a call's picture.
+	if err := by.Need(identity.TalkAnywhere); (p.Real || p.Video) && err != nil {
 		return err
 	}
 	if !p.Notice.IsZero() {

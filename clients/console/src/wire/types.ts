@@ -456,6 +456,7 @@ export interface CallInfo {
   cause?: string
   owner?: Num
   away?: 'holding' | 'silent'
+  video?: CallVideo
   exercise?: string
 }
 
@@ -510,6 +511,15 @@ export interface CallRule {
   again_s: number
   rounds: number
   overdue_s: number
+}
+
+/** wire.CallVideo */
+export interface CallVideo {
+  state: 'offered' | 'waiting' | 'on' | 'refused' | 'insecure' | 'no_room' | 'lost'
+  source?: ID
+  shown?: ID
+  sending?: string
+  exceeds?: boolean
 }
 
 /** state.Carriage */
@@ -669,6 +679,7 @@ export interface ConferenceDeed {
   number?: string
   digits?: string
   trunk?: string
+  video?: boolean
   source?: ID
   text?: string
 }
@@ -3031,6 +3042,7 @@ export interface Placing {
   floor?: boolean
   notice?: ID
   real?: boolean
+  video?: boolean
 }
 
 /** state.Plan */
@@ -5305,7 +5317,7 @@ export interface VideoSlot {
 export interface VideoSource {
   id: ID
   name: string
-  kind: 'console' | 'screen' | 'body' | 'drone' | 'mobile' | 'fixed' | 'field'
+  kind: 'console' | 'screen' | 'body' | 'drone' | 'mobile' | 'fixed' | 'field' | 'call'
   codec?: string
   unit?: Num
   groups?: Num[]
