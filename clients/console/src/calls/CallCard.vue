@@ -13,6 +13,7 @@ import { lacksParty, whyAlone } from './alone'
 import { emergencyName, emergencyNumber } from './emergency'
 import { useCalls } from './store'
 import TalkButton from './TalkButton.vue'
+import VideoNotes from './VideoNotes.vue'
 
 const props = defineProps<{ call: CallInfo }>()
 const [calls, record, session] = [useCalls(), useRecord(), useSession()]
@@ -64,6 +65,7 @@ const openMic = computed(() => props.call.state === 'answered' && !props.call.fl
     <p v-else-if="openMic" class="warn live">
       <Icon name="mic" /> {{ calls.muted ? $t('calls.muted') : $t('calls.open_mic') }}
     </p>
+    <VideoNotes v-if="call.video" :call="call" />
     <div class="row acts">
       <ActionButton v-if="actions.take" :key="actions.take.label" :action="actions.take" class="primary" />
       <TalkButton v-if="mine && call.state === 'answered' && call.floor && call.talk" :talk="call.talk" />

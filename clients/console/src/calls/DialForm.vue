@@ -28,6 +28,7 @@ const text = ref('')
 const trunk = ref('')
 const group = ref<Num>(0)
 const halfDuplex = ref(false)
+const withVideo = ref(false)
 // The checkbox that marks a call as real during an exercise must not stay ticked once it is out of sight.
 onUnmounted(() => { calls.nextIsReal = false })
 
@@ -72,7 +73,8 @@ async function dial() {
   const usesFloor = internal.value && kind !== 'phone' && halfDuplex.value
   const privateMode = usesFloor ? { floor: true } : {}
   const mode = group.value ? { group: group.value } : privateMode
-  if (await attempt(() => calls.place({ ...target, ...mode }))) text.value = ''
+  const video = withVideo.value ? { video: true } : {}
+  if (await attempt(() => calls.place({ ...target, ...mode, ...video }))) text.value = ''
 }
 </script>
 
@@ -90,6 +92,9 @@ async function dial() {
         <GroupOptions :chosen="group" :before="$t('calls.into')" />
       </select>
       <label class="inline"><input v-model="halfDuplex" type="checkbox" />{{ $t('calls.half') }}</label>
+      <label v-if="session.has('talk_anywhere')" class="inline">
+        <input v-model="withVideo" type="checkbox" data-testid="dial-video" />{{ $t('calls.video.with') }}
+      </label>
     </template>
     <label v-if="calls.mayDeclareReal" class="inline real">
       <input v-model="calls.nextIsReal" type="checkbox" data-testid="call-real" />{{ $t('exercise.send_real') }}

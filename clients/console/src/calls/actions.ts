@@ -7,6 +7,8 @@ import { ask } from '../ui/ask'
 import type { CallInfo } from '../wire/types'
 import { useCalls } from './store'
 import TransferDialog from './TransferDialog.vue'
+import { hasVideo } from './video'
+import VideoDialog from './VideoDialog.vue'
 
 const { t } = i18n.global
 
@@ -28,11 +30,13 @@ export function actionsOf(c: CallInfo): { take?: Action; others: Action[]; hang?
   const ending = (verb: 'hang' | 'dismiss', asks: boolean) => action(verb, async () => {
     if (!asks || await ask(t(`calls.${verb}_sure`, { who }), t(`calls.${verb}`), true)) await calls.act(c.id, verb)
   })
+  const video: Action = { label: t('calls.video.action'), testid: `call-${c.id}-video`, run: () => openDialog(VideoDialog, { id: c.id }) }
   const mayHang = mine || (rings && !calls.waitsOutside(c)) || session.has('force_clear')
   return {
     take: some(rings && plain('answer'), (waits || heldByColleague(c)) && plain('pickup'),
       mine && c.state === 'held' && plain('resume'))[0],
     others: some(
+      hasVideo(c) && session.has('admit_call') && video,
       mine && c.state === 'answered' && !c.floor && action(calls.muted ? 'unmute' : 'mute', () => { calls.muted = !calls.muted }),
       mine && c.state === 'answered' && plain('hold'),
       (connected || waits) && withTarget('transfer'),

@@ -10,6 +10,7 @@ import { lacksParty, whyAlone } from './alone'
 import { emergencyName, emergencyNumber } from './emergency'
 import { useCalls } from './store'
 import TalkButton from './TalkButton.vue'
+import VideoNotes from './VideoNotes.vue'
 
 const { t } = i18n.global
 
@@ -27,6 +28,10 @@ export function useCallMatters(): Source {
     if (calls.ringing.includes(c)) return 'rings'
     return c === (own().find((x) => x.state === 'answered') ?? own().at(0)) ? 'runs' : undefined
   }
+  function detailOf(c: CallInfo, mine: boolean): Matter['detail'] {
+    if (mine && c.state === 'answered' && c.floor && c.talk) return () => h(TalkButton, { talk: c.talk! })
+    return c.video && (() => h(VideoNotes, { call: c }))
+  }
   function row(c: CallInfo): Matter {
     const [{ take, others, hang }, who, waits] = [actionsOf(c), calls.partyOf(c), calls.waiting.includes(c)]
     const emergency = emergencyNumber(c.digits ?? '', session.site?.emergency)
@@ -39,7 +44,7 @@ export function useCallMatters(): Source {
       line: dotted(emergency ? `${t(emergencyName(emergency))} ${emergency}` : !!c.digits && !who.includes(c.digits) && c.digits, stateOf(c),
         c.outside && t('calls.unverified')),
       news: alone ? t(whyAlone(c)) : undefined, next, actions: some(...others, hang !== next && hang),
-      detail: mine && c.state === 'answered' && c.floor && c.talk ? () => h(TalkButton, { talk: c.talk! }) : undefined,
+      detail: detailOf(c, mine),
       more: mine ? () => h(FileButton, { thing: { kind: 'call', key: c.id }, title: who }) : undefined,
       attrs: { 'data-testid': `call-${c.id}`, 'data-state': c.state },
     }

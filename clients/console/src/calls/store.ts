@@ -161,7 +161,7 @@ export const useCalls = defineStore('calls', () => {
 
   async function act(
     id: ID,
-    verb: 'answer' | 'hang' | 'hold' | 'resume' | 'pickup' | 'transfer' | 'admit' | 'dismiss',
+    verb: 'answer' | 'hang' | 'hold' | 'resume' | 'pickup' | 'transfer' | 'admit' | 'dismiss' | 'show',
     body: object = {},
   ): Promise<CallInfo | undefined> {
     const call = live.get(id)

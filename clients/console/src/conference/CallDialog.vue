@@ -15,12 +15,14 @@ const session = useSession()
 const record = useRecord()
 const units = ref<Num[]>([])
 const number = ref('')
+const withVideo = ref(false)
 async function call() {
   // An emergency number that was entered in the unit picker is dialled as an outside number.
   const outside = units.value.find((n) => session.site?.emergency?.[n] && !record.units.has(n))
   const text = number.value.trim() || (outside ? String(outside) : '')
   const typed = text ? { number: text, trunk: session.site?.trunks?.[0] } : {}
-  if (await attempt(() => store.act(props.conference, { act: 'call', units: units.value.filter((n) => n !== outside), ...typed }))) emit('close')
+  const deed = { units: units.value.filter((n) => n !== outside), ...typed, ...(withVideo.value ? { video: true } : {}) }
+  if (await attempt(() => store.act(props.conference, { act: 'call', ...deed }))) emit('close')
 }
 </script>
 
@@ -32,6 +34,7 @@ async function call() {
         <input v-model="number" autofocus inputmode="tel" maxlength="64" data-testid="conference-number" :placeholder="$t('conference.call_number_hint')" />
       </label>
       <div class="field"><span>{{ $t('conference.call_who') }}</span><NumberPicker v-model="units" calls :kinds="['unit']" /></div>
+      <label v-if="session.has('talk_anywhere')" class="inline"><input v-model="withVideo" type="checkbox" />{{ $t('calls.video.with') }}</label>
     </form>
     <template #actions>
       <button @click="emit('close')">{{ $t('ui.cancel') }}</button>

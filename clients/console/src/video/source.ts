@@ -1,7 +1,7 @@
 import type { ID, VideoSource } from '../wire/types'
 import { divisionsOf } from './places'
 
-const videoKinds: VideoSource['kind'][] = ['body', 'drone', 'mobile', 'fixed', 'field', 'console', 'screen']
+const videoKinds: VideoSource['kind'][] = ['call', 'body', 'drone', 'mobile', 'fixed', 'field', 'console', 'screen']
 
 /** Whether an ID is empty. */
 export const isNone = (id: ID | undefined): boolean => !id || /^0+$/.test(id)
