@@ -17,6 +17,7 @@ import (
 	"github.com/guantong-net/guantong/testbed/drill/scene"
 	"github.com/guantong-net/guantong/testbed/drill/servers"
 	"github.com/guantong-net/guantong/testbed/drill/sipradios"
+	"github.com/guantong-net/guantong/testbed/drill/sipvideo"
 	"github.com/guantong-net/guantong/testbed/drill/sites"
 	"github.com/guantong-net/guantong/testbed/drill/tour"
 )
@@ -112,6 +113,9 @@ var scenarios = []harness.Scenario{
 	{Kind: "run", Name: "radio-gateways", Prepare: sipradios.Prepare,
 		What: "baresip is a SIP radio gateway in each way of keying: every burst is heard whole in both directions, " +
 			"and the line returns after restarts and the death of a node"},
+	{Kind: "run", Name: "sip-video", Prepare: harness.Plain(sipvideo.Run),
+		What: "baresip and linphone are video telephones: pictures decode at both ends, the source is switched during " +
+			"the call, the call is recorded, and a telephone without H.264 gets sound alone"},
 	{Kind: "run", Name: "evacuation", Prepare: harness.Plain(onesite.RunEvacuation),
 		What: "30 people at consoles, telephones and radios are ordered to evacuate: each sees or hears it " +
 			"until it has confirmed, and the record names who did, how and when, and who never did"},
