@@ -108,7 +108,7 @@ func (s *server) apiConfig(metricsToken string) api.Config {
 		UndialledTeams: s.cfg.Console.UndialledTeams, FlashHour: s.cfg.Desk.FlashHour, Signoff: s.cfg.Signoff,
 		KeepMessages: s.cfg.Retention.Messages, KeepRecordings: s.cfg.Retention.Recordings,
 
-		Trunks: s.cfg.OutgoingTrunks(), Classes: s.cfg.Classes(), Telephones: s.telephony.telephoneAddress(),
+		Trunks: s.cfg.DialledTrunks(), Classes: s.cfg.Classes(), Telephones: s.telephony.telephoneAddress(),
 		Emergency: s.cfg.Emergencies(), DutyNumber: s.cfg.Alerts.DutyNumber, SatelliteNumbers: s.cfg.SatelliteNumbers(),
 		Handsets: s.cfg.HandsetUnits(), HandsetDevices: s.cfg.HandsetDevices(),
 		Mumble: s.apps.mumble.address(), TAK: s.apps.tak, StreamAddresses: s.equipment.streamAddresses,

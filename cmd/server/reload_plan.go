@@ -55,6 +55,6 @@ func (s *equipment) useDevices(c config.Config) {
 	s.people.directory.Configure(c.Directory())
 	s.warnings.sender.SetTexters(s.texters())
 	s.warnings.gateways.caller.SetTrunks(c.WarningTrunks())
-	s.console.api.SetLines(api.Lines{Trunks: c.OutgoingTrunks(), Classes: c.Classes(), Emergency: c.Emergencies(),
+	s.console.api.SetLines(api.Lines{Trunks: c.DialledTrunks(), Classes: c.Classes(), Emergency: c.Emergencies(),
 		Handsets: c.HandsetUnits(), SatelliteNumbers: c.SatelliteNumbers(), HandsetDevices: c.HandsetDevices()})
 }

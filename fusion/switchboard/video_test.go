@@ -103,3 +103,14 @@ func TestADispatcherIsToldThatALineHasNoVideo(t *testing.T) {
 		}
 	})
 }
+
+func TestADispatcherIsToldThatTheVideoEndedWithANode(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newSite(t)
+		s.board.Adopt(switchboard.Call{ID: s.newID(), Status: switchboard.StatusAnswered,
+			Video: switchboard.Video{State: switchboard.VideoOn, Shown: drone}})
+		if got := s.onlyCall(t).Video; got != (switchboard.Video{State: switchboard.VideoLost}) {
+			t.Errorf("%+v", got)
+		}
+	})
+}

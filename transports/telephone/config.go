@@ -51,6 +51,9 @@ type Trunk struct {
 	Codecs    []codec.ID        `yaml:"-"`         // default: Config.Codecs
 	Headers   map[string]string `yaml:"headers"`   // added to each INVITE, if the far end needs special headers
 	MaxCalls  int               `yaml:"max_calls"` // calls at the same time; default 30
+
+	// Conference marks a conference system. It would answer 119 too, so only calls that name it go there.
+	Conference bool `yaml:"conference"`
 }
 
 // Limits bound what others can use of this server.

@@ -133,12 +133,13 @@ func (c *call) answerVideoOffer() {
 	}
 }
 
-// expectsVideoOffer reports whether a caller that made no offer should get one with video. Conference systems say so
-// in their Contact (RFC 3840); exchanges aren't troubled with it.
+// expectsVideoOffer reports whether a caller that made no offer should get one with video. That is a conference system,
+// or a terminal that says so in its Contact (RFC 3840); exchanges aren't troubled with it.
 func (c *call) expectsVideoOffer() bool {
 	plan, _ := c.video.current()
 	contact := c.invite.Contact()
-	return plan.Allowed && contact != nil && contact.Params.Has("video")
+	isConference := c.trunk != nil && c.trunk.cfg.Conference
+	return plan.Allowed && (isConference || (contact != nil && contact.Params.Has("video")))
 }
 
 // agreeVideo settles on the video in a peer's offer or answer, after its sound has been agreed.

@@ -409,3 +409,26 @@ func TestVideoAboveTheLimitIsDropped(t *testing.T) {
 		t.Error("the gap asks for no key frame")
 	}
 }
+
+func TestAConferenceSystemWithoutAnOfferIsOfferedVideo(t *testing.T) {
+	for _, conference := range []bool{true, false} {
+		exchange := Trunk{Name: "city", Hosts: []string{listenAt(t, "127.0.0.1").LocalAddr().String()}, Conference: conference}
+		r := newVideoRig(t, Config{Trunks: []Trunk{exchange}}, livePlan)
+		r.far.user = "8000"
+		r.far.send("INVITE", 1, "", "")
+		res := r.far.await("SIP/2.0 200 ", "INVITE").(*sip.Response)
+		d, err := parseSDP(res.Body())
+		if err != nil || (len(d.video) == 1) != conference {
+			t.Fatalf("%v: %s", err, res.Body())
+		}
+		r.far.toTag, _ = res.To().Params.Get("tag")
+		if !conference {
+			r.far.send("ACK", 1, "", sdpAt("127.0.0.1", 9))
+			continue
+		}
+		r.far.send("ACK", 1, "", r.description(""))
+		r.board.wait("the seat", r.board.has("seated"))
+		r.line, r.ours = r.board.lines[0].(*call), d.video[0].addr
+		r.goLive()
+	}
+}

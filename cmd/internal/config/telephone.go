@@ -29,13 +29,28 @@ func (c Config) Directory() directory.Config {
 // Emergencies returns the site's emergency numbers.
 func (c Config) Emergencies() emergency.Plan { return c.Telephone.Emergencies(c.Site.Number) }
 
-// OutgoingTrunks returns the names that outgoing calls can use: trunks, then satellite phones that have
+// OutgoingTrunks returns the names that lead to the public network: trunks, then satellite phones that have
 // audio.
-func (c Config) OutgoingTrunks() []string {
-	names := c.trunkNames()
+func (c Config) OutgoingTrunks() (names []string) {
+	for _, t := range c.Telephone.Trunks {
+		if !t.Conference {
+			names = append(names, t.Name)
+		}
+	}
 	for _, p := range c.Devices().Phones() {
 		if p.Phone.Audio {
 			names = append(names, p.Name)
+		}
+	}
+	return names
+}
+
+// DialledTrunks returns the names that a dispatcher can choose for a call: OutgoingTrunks, then conference systems.
+func (c Config) DialledTrunks() []string {
+	names := c.OutgoingTrunks()
+	for _, t := range c.Telephone.Trunks {
+		if t.Conference {
+			names = append(names, t.Name)
 		}
 	}
 	return names

@@ -132,6 +132,14 @@ func (s *catalogue) dropLocked(m *film) {
 	s.films[m.source] = list
 }
 
+// forgetLocked removes a source that has no films, with its directory.
+func (s *catalogue) forgetLocked(id fusion.ID) {
+	delete(s.infos, id)
+	if err := os.RemoveAll(filepath.Join(s.dir, id.String())); err != nil {
+		s.log.Error("a recording's directory cannot be removed", "error", err)
+	}
+}
+
 // repair closes the films that a crash has left open. It reads all of them, which takes time; the catalogue
 // can be used meanwhile.
 func (s *catalogue) repair(ctx context.Context) {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/video"
 )
 
 // How room is made on a disk that is near its reserve: the space that must stay free. A film is one MP4 file.
@@ -80,8 +81,18 @@ func (r *Recorder) deleteOldest(octets, cutoff int64) (deleted int64) {
 		}
 		deleted += m.size
 		s.dropLocked(m)
+		if r.isPastCall(m.source) {
+			s.forgetLocked(m.source)
+		}
 	}
 	return deleted
+}
+
+// isPastCall reports whether a source was a call, and has no film left. Unlike a camera it never comes back, so its
+// description would stay for ever. The catalogue's lock is held.
+func (r *Recorder) isPastCall(id fusion.ID) bool {
+	s := &r.catalogue
+	return len(s.films[id]) == 0 && s.infos[id].Kind == video.Call && r.cfg.Switch.Source(id) == nil
 }
 
 var errKeptFull = fusion.E(fusion.Full, "kept_full", "what is kept on purpose has no more room: let something go first")

@@ -1,11 +1,14 @@
 package recorder
 
 import (
+	"os"
+	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"testing"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/video"
 )
 
 // TestRoomOnAFullDiskIsMadeOnce lets all cameras find the disk full at the same time. The free space is
@@ -46,5 +49,18 @@ func TestRoomOnAFullDiskIsMadeOnce(t *testing.T) {
 	done.Wait()
 	if left := len(r.catalogue.films[id]); left != cameras-3 { // pruneAtOnce takes three films
 		t.Errorf("%d of %d films are left", left, cameras)
+	}
+}
+
+func TestACallIsForgottenWithItsLastFilm(t *testing.T) {
+	for kind, stays := range map[video.Kind]bool{video.Call: false, video.Drone: true} {
+		r := open(t, Config{Switch: video.New(video.Deps{})})
+		r.catalogue.describe(video.Info{ID: id, Kind: kind})
+		r.catalogue.add(&film{source: id, catalogue: &r.catalogue, start: 1000, end: 2000, size: 1})
+		r.prune(1)
+		_, err := os.Stat(filepath.Join(r.cfg.Dir, id.String()))
+		if _, described := r.catalogue.infos[id]; described != stays || (err == nil) != stays {
+			t.Errorf("%s: described %v, directory: %v", kind, described, err)
+		}
 	}
 }

@@ -74,7 +74,9 @@ async function dial() {
   const privateMode = usesFloor ? { floor: true } : {}
   const mode = group.value ? { group: group.value } : privateMode
   const video = withVideo.value ? { video: true } : {}
-  if (await attempt(() => calls.place({ ...target, ...mode, ...video }))) text.value = ''
+  if (!await attempt(() => calls.place({ ...target, ...mode, ...video }))) return
+  text.value = ''
+  withVideo.value = false
 }
 </script>
 

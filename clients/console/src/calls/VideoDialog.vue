@@ -35,7 +35,8 @@ function toWall(source: ID): void {
 
 <template>
   <Modal :title="$t('calls.video.title', { who: call ? calls.partyOf(call) : '' })" wide @close="emit('close')">
-    <div v-if="now && sent" class="two">
+    <p v-if="call?.outside" class="warn"><Icon name="warn" /> {{ $t('calls.video.unverified') }}</p>
+    <div v-if="now && sent" class="three">
       <section class="col">
         <h3>{{ $t('calls.video.theirs') }}</h3>
         <div class="screen"><Picture v-if="now.source" :source="now.source" /></div>
@@ -47,29 +48,30 @@ function toWall(source: ID): void {
         <p :class="{ warn: sent.warns }" role="status">{{ sent.text }}</p>
         <p v-if="now.exceeds" class="warn"><Icon name="warn" /> {{ $t('calls.video.exceeds') }}</p>
       </section>
-    </div>
-    <p v-if="call?.outside" class="warn"><Icon name="warn" /> {{ $t('calls.video.unverified') }}</p>
-    <input v-model="text" class="find" :placeholder="$t('calls.video.choose')" :aria-label="$t('calls.video.choose')" />
-    <div class="list">
-      <button
-        v-for="s in found" :key="s.id" :class="{ on: s.id === now?.shown }" :aria-pressed="s.id === now?.shown"
-        :disabled="s.codec === 'h265'" :data-testid="`call-show-${s.id}`" @click="show(s.id)"
-      >
-        {{ video.nameOf(s.id) }} <small>{{ s.codec === 'h265' ? $t('calls.video.why.codec_not_taken') : $t(`video.kind.${s.kind}`) }}</small>
-      </button>
-      <p v-if="!found.length" class="dim">{{ $t('video.nothing_found') }}</p>
+      <section class="col">
+        <h3>{{ $t('calls.video.choose') }}</h3>
+        <input v-model="text" :placeholder="$t('video.find')" :aria-label="$t('video.find')" />
+        <div class="list">
+          <button
+            v-for="s in found" :key="s.id" :class="{ on: s.id === now.shown }" :aria-pressed="s.id === now.shown"
+            :disabled="s.codec === 'h265'" :data-testid="`call-show-${s.id}`" @click="show(s.id)"
+          >
+            {{ video.nameOf(s.id) }} <small v-if="s.codec === 'h265'">{{ $t('calls.video.why.codec_not_taken') }}</small>
+          </button>
+          <p v-if="!found.length" class="dim">{{ $t('video.nothing_found') }}</p>
+        </div>
+      </section>
     </div>
     <template #actions>
-      <button :disabled="!now?.shown" data-testid="call-show-none" @click="show()">{{ $t('calls.video.stop') }}</button>
       <button :disabled="!now?.source" data-testid="call-to-wall" @click="toWall(now!.source!)">{{ $t('calls.video.to_wall') }}</button>
+      <button :disabled="!now?.shown" data-testid="call-show-none" @click="show()">{{ $t('calls.video.stop') }}</button>
     </template>
   </Modal>
 </template>
 
 <style scoped>
-.two { display: grid; grid-template-columns: minmax(0, 1fr) minmax(0, 1fr); gap: 1rem; margin-bottom: .6rem; }
+.three { display: grid; grid-template-columns: minmax(0, 3fr) minmax(0, 3fr) minmax(0, 2fr); gap: 1rem; }
 h3, p { margin: 0; }
-.screen { height: 14rem; background: var(--film); }
-.find { width: 100%; }
-.list { display: flex; flex-wrap: wrap; gap: .4rem; margin-top: .6rem; max-height: 25vh; overflow: auto; }
+.screen { height: 12rem; background: var(--film); }
+.list { display: grid; gap: .4rem; max-height: 14rem; overflow: auto; } .list button { text-align: left; }
 </style>

@@ -26,7 +26,7 @@ export const zh = {
     },
     video: {
       with: '视频通话', action: '视频', title: '与 {who} 的视频', theirs: '对方的画面', ours: '发给对方的画面',
-      choose: '查找视频源，点击即发给对方', stop: '停止发送', to_wall: '对方画面上墙', a_source: '视频源',
+      choose: '点击视频源即发送', stop: '停止发送', to_wall: '对方画面上墙', a_source: '视频源',
       state: {
         offered: '视频通话', waiting: '没有收到对方画面', on: '已收到对方画面',
         refused: '只有语音：对方不支持 H.264，或没有开启视频', insecure: '只有语音：对方的视频没有像语音一样加密',
@@ -92,7 +92,7 @@ export const en: typeof zh = {
     },
     video: {
       with: 'Video call', action: 'Video', title: 'Video with {who}', theirs: 'Their picture', ours: 'What they get',
-      choose: 'Find a source, and click to send it', stop: 'Stop sending', to_wall: 'Their picture to the wall',
+      choose: 'Click a source to send it', stop: 'Stop sending', to_wall: 'Their picture to the wall',
       a_source: 'a source',
       state: {
         offered: 'Video call', waiting: 'No picture comes', on: 'Their picture comes',

@@ -16,11 +16,13 @@ const record = useRecord()
 const units = ref<Num[]>([])
 const number = ref('')
 const withVideo = ref(false)
+const trunks = session.site?.trunks ?? []
+const videoTrunk = ref(trunks[0])
 async function call() {
   // An emergency number that was entered in the unit picker is dialled as an outside number.
   const outside = units.value.find((n) => session.site?.emergency?.[n] && !record.units.has(n))
   const text = number.value.trim() || (outside ? String(outside) : '')
-  const typed = text ? { number: text, trunk: session.site?.trunks?.[0] } : {}
+  const typed = text ? { number: text, trunk: withVideo.value ? videoTrunk.value : trunks[0] } : {}
   const deed = { units: units.value.filter((n) => n !== outside), ...typed, ...(withVideo.value ? { video: true } : {}) }
   if (await attempt(() => store.act(props.conference, { act: 'call', ...deed }))) emit('close')
 }
@@ -35,6 +37,10 @@ async function call() {
       </label>
       <div class="field"><span>{{ $t('conference.call_who') }}</span><NumberPicker v-model="units" calls :kinds="['unit']" /></div>
       <label v-if="session.has('talk_anywhere')" class="inline"><input v-model="withVideo" type="checkbox" />{{ $t('calls.video.with') }}</label>
+      <label v-if="withVideo && trunks.length > 1" class="field">
+        <span>{{ $t('calls.trunk') }}</span>
+        <select v-model="videoTrunk"><option v-for="name in trunks" :key="name">{{ name }}</option></select>
+      </label>
     </form>
     <template #actions>
       <button @click="emit('close')">{{ $t('ui.cancel') }}</button>
