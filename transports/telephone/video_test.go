@@ -27,8 +27,8 @@ import (
 var (
 	sequenceSet = []byte{0x67, 66, 0xc0, 31, 1}
 	pictureSet  = []byte{0x68, 1}
-	keySlice    = []byte{0x65, 1, 2, 3}
-	otherSlice  = []byte{0x41, 1, 2, 3}
+	keySlice    = []byte{0x65, 0x88, 2, 3}
+	otherSlice  = []byte{0x41, 0x9a, 2, 3}
 )
 
 var livePlan = switchboard.VideoPlan{Allowed: true, Live: true, Name: "市局"}
