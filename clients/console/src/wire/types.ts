@@ -2173,7 +2173,8 @@ export interface Me {
     | 'see_status'
     | 'exercise'
     | 'plans'
-    | 'steer')[]
+    | 'steer'
+    | 'stun')[]
   position?: Position
   restraint?:
     | 'admin_address'
