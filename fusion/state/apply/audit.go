@@ -204,7 +204,7 @@ func extensionChanges(r kv.Source, x state.ExtensionChange) (d differences) {
 func contactChanges(r kv.Source, x state.Contact) (d differences) {
 	old, _ := kv.Get[state.Contact](r, table.Contact.Of(x.Unit))
 	d.note(!slices.Equal(old.Mobiles, x.Mobiles), "mobiles")
-	d.note(state.IsUpgraded(r) && !slices.Equal(old.Radios, x.Radios), "radios")
+	d.note(!slices.Equal(old.Radios, x.Radios), "radios")
 	d.note(old.Duty != x.Duty, "duty")
 	d.note(old.Division != x.Division, "division")
 	d.compare("deputy", old.Deputy, x.Deputy)

@@ -18,9 +18,6 @@ func (c *Change) setContact(x state.Contact) error {
 	if !kv.Has(c, table.Unit.Of(x.Unit)) {
 		return refuse.Missing("unit_unknown", "no unit %s", x.Unit)
 	}
-	if !state.IsUpgraded(c) {
-		x.Radios = nil
-	}
 	if err := x.Check(); err != nil {
 		return err
 	}

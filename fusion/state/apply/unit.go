@@ -33,6 +33,7 @@ func UnitSubject() Subject {
 			},
 			command.ContactSet: OnCommand[state.Contact]{
 				Run: described((*Change).setContact, contactChanges), Audit: "contact.set",
+				UsesNew: func(x state.Contact) bool { return len(x.Radios) > 0 },
 			},
 			command.PersonVet: OnCommand[state.Vetting]{Run: (*Change).vet, Audit: "unit.vet"},
 			command.PeopleMerge: OnCommand[state.PeopleMerge]{
