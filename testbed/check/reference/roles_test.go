@@ -35,7 +35,7 @@ var rightMeanings = map[identity.Right]string{
 	identity.ForceClear:   "cut off a talker or a call (强拆)",
 	identity.Monitor:      "listen to a group or a call without taking part (监听)",
 	identity.Patch:        "patch groups together (派接), and make temporary groups",
-	identity.AdmitCall:    "answer the queue of a dispatch position, and let a call into a group",
+	identity.AdmitCall:    "answer the queue of a dispatch position, let a call into a group, and send it video",
 	identity.DialOut:      "place telephone calls from the console",
 	identity.Warn:         "issue warnings (预警), and call lists of people (叫应)",
 	identity.ReplayAll:    "replay everybody's recordings, and read everybody's messages",
