@@ -9,7 +9,7 @@ On another machine, with the adapter's name, the site's CA, its token and all no
 
     system.py 7100 PDT ca.pem pdt.token 10.0.0.11:8443 10.0.0.12:8443 10.0.0.13:8443
 """
-import contextlib, itertools, json, os, pathlib, signal, socket, ssl, sys, threading, time, urllib.parse, uuid
+import contextlib, itertools, json, os, pathlib, select, signal, socket, ssl, sys, threading, time, urllib.parse, uuid
 
 kit = socket.create_connection(("127.0.0.1", int(sys.argv[1])))
 lock = threading.RLock()
@@ -141,13 +141,24 @@ def watch():
                 unkey(route)
 
 
+def lines_of(s):
+    """Ends after 3 s without a line, since a ping comes each second."""
+    rest = b""
+    while s.pending() or select.select([s], [], [], 3)[0]:
+        with lock:  # TLS breaks if one thread reads while another writes
+            if not (data := s.recv(65536)):
+                return
+        *lines, rest = (rest + data).split(b"\n")
+        yield from lines
+
+
 def connect(name, ca, token_file, node):
     host, port = node.rsplit(":", 1)
     tls, token = ssl.create_default_context(cafile=ca), pathlib.Path(token_file).read_text().strip()
     with tls.wrap_socket(socket.create_connection((host, int(port)), timeout=3), server_hostname=host) as s:
         s.sendall(f"GET /gateways/{urllib.parse.quote(name)}/ HTTP/1.1\r\nHost: {node}\r\nConnection: Upgrade\r\n"
                   f"Upgrade: guantong-adapter\r\nAuthorization: Bearer {token}\r\n\r\n".encode())
-        lines = s.makefile("rb")  # it gives up after 3 s without a line, and a ping comes each second
+        lines = lines_of(s)
         if (head := list(itertools.takewhile(bytes.strip, lines))) == [] or b" 101 " not in head[0]:
             raise OSError(head[:1])
         serve(lines, s.sendall)
