@@ -319,7 +319,11 @@ func callSRT(s *site, c video.Codec) (transports.Gateway, sender) {
 	conn, err := request.Accept()
 	s.must(err)
 	far, sendTables := tsSender(s, c, conn)
-	sendTables()
+	// A real sender repeats its tables too. The caller misses a packet that overtakes the end of the handshake.
+	s.await("the tables arrive", func() bool {
+		sendTables()
+		return s.sw.List()[0].Online
+	})
 	return gw, far
 }
 
