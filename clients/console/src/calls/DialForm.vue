@@ -69,7 +69,8 @@ const activeUnits = computed(() => record.unitList.filter((u) => !u.revoked))
 async function dial() {
   if (problem.value) { toast(problem.value, 'error'); return }
   const kind = internal.value && record.units.get(internal.value)?.kind
-  const target = internal.value ? { to: internal.value } : { digits: emergency.value ?? outside.value, ...(trunk.value && !radio.value ? { trunk: trunk.value } : {}) }
+  const target = internal.value ? { to: internal.value }
+    : { digits: emergency.value ?? outside.value, ...(trunk.value && !radio.value ? { trunk: trunk.value } : {}) }
   const usesFloor = internal.value && kind !== 'phone' && halfDuplex.value
   const privateMode = usesFloor ? { floor: true } : {}
   const mode = group.value ? { group: group.value } : privateMode

@@ -16,7 +16,8 @@ const drag = (e: DragEvent): void => { e.dataTransfer?.setData('text/x-source', 
 <template>
   <li>
     <button
-      class="plain source" :class="{ off: !source.online, faulty: fault, on: shown }" draggable="true" :data-testid="`source-${source.id}`" :data-online="source.online"
+      class="plain source" :class="{ off: !source.online, faulty: fault, on: shown }" draggable="true"
+      :data-testid="`source-${source.id}`" :data-online="source.online"
       @dragstart="drag" @click="$emit('pick')"
     >
       <i aria-hidden="true">{{ fault ? '▲' : source.online ? '●' : '○' }}</i>

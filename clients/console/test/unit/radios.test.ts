@@ -187,7 +187,7 @@ describe('a private call', () => {
     ['回拨', { outside: true, from_name: '张三 <PDT:7012345>' }],
     ['重拨', { from: ME, from_name: '王五', to_digits: 'PDT:7012345' }],
   ])('in the log has %s, which calls the radio', async (label, call) => {
-    useRecord().calls.set('c', { id: 'c', start: 1, end: 2, result: 'missed', ...call } as CallRecord)
+    useRecord().calls.set('c', { id: 'c', start: 1, end: 2, result: 'missed', ...call })
     await mount(CallPage)
     expect(document.querySelector('tbody')!.textContent).toContain('张三（电台 PDT:7012345）')
     buttons().find((b) => b.textContent.trim() === label)!.click()
