@@ -21,7 +21,7 @@ import { useRecord } from '../../src/record/store'
 import { useLink } from '../../src/session/link'
 import { useSession } from '../../src/session/store'
 import { question } from '../../src/ui/ask'
-import type { CallInfo, CallRecord, Contact, GatewayState, QueuePart, Radio, Unit } from '../../src/wire/types'
+import type { CallInfo, Contact, GatewayState, QueuePart, Radio, Unit } from '../../src/wire/types'
 import { at, show } from './page'
 
 const [ME, ZHANG, LI] = [10001, 10101, 10102]
