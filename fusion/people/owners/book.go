@@ -94,7 +94,9 @@ func (b *Book) keepNames(listed []Handset) {
 	for _, x := range listed {
 		if !b.listed[x.Unit] {
 			b.listed[x.Unit], units = true, append(units, x.Unit)
-			b.people[x.Unit] = b.people[x.Unit]
+			if _, known := b.people[x.Unit]; !known {
+				b.people[x.Unit] = owner{}
+			}
 		}
 	}
 	b.mu.Unlock()

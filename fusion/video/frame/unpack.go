@@ -48,10 +48,6 @@ const (
 	vp8Start         = 0x10
 	vp8PartitionMask = 0x07
 
-	vp8HasPictureID     = 0x80
-	vp8HasTL0Index      = 0x40
-	vp8HasTIDOrKeyIndex = 0x30
-
 	vp8InterFrame = 0x01
 )
 
