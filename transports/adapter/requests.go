@@ -93,7 +93,7 @@ func (s *session) ask(m protocol.Message, within time.Duration) <-chan error {
 	return result
 }
 
-// askRadio sends a request that a radio answers. One that is switched off doesn't, so that is no fault of the program.
+// askRadio sends a request that a radio answers. The radio may be off, so silence doesn't restart the program.
 func (s *session) askRadio(m protocol.Message) <-chan error {
 	m.ID = newID()
 	result := s.requests.add(m.ID, protocol.SendWithin, func() { s.requests.answer(m.ID, errRadioSilent) })

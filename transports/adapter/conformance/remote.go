@@ -111,7 +111,7 @@ func certificateFor(host, dir string) (c tls.Certificate, _ error) {
 	return tls.X509KeyPair(chain, key)
 }
 
-// remote is one connection of an adapter, as a process. Whatever would end a program closes it.
+// remote is one connection of an adapter, as a process. A signal or a stop closes it.
 type remote struct {
 	net.Conn
 	ending sync.Once
