@@ -65,7 +65,10 @@ func (c *commands) detach() {
 func (c *commands) hear(s *session, m protocol.Message) bool {
 	switch number := string(m.From); {
 	case m.Type == protocol.Register:
-		c.roll.Register(number, m.Stunned)
+		if m.Stunned != nil { // a lost radio that is switched on again is still stunned
+			c.roll.Stunned(number, *m.Stunned)
+		}
+		c.roll.Register(number)
 	case m.Type == protocol.Leave:
 		c.roll.Leave(number)
 	case number != "" && m.Type != protocol.Packet:

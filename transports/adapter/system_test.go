@@ -163,7 +163,7 @@ func TestAnOwnerIsPresentWhileTheRadioIsOnAndAStunnedOneGetsNoTexts(t *testing.T
 		for _, step := range []struct {
 			line    string
 			present int
-		}{{`"register"`, 1}, {`"leave"`, 0}, {`"register","stunned":true`, 0}} {
+		}{{`"register"`, 1}, {`"leave"`, 0}, {`"register","stunned":true`, 0}, {`"register"`, 0}} {
 			x.latest().say(`{"from":"0701","type":%s}`, step.line)
 			if _, present := x.after(2 * time.Second); present != step.present {
 				t.Errorf("after %s, %d are present", step.line, present)
@@ -172,8 +172,10 @@ func TestAnOwnerIsPresentWhileTheRadioIsOnAndAStunnedOneGetsNoTexts(t *testing.T
 		if _, err := x.texts.offer(handset.Text{To: "701", Text: "转移", Done: func(error) {}}); fusion.FaultOf(err) != fusion.Busy {
 			t.Errorf("a text for a stunned radio gives %v", err)
 		}
-		x.latest().say(`{"type":"register","from":"701"}`)
-		x.after(2 * time.Second)
+		x.latest().say(`{"type":"register","from":"701","stunned":false}`)
+		if _, present := x.after(2 * time.Second); present != 1 {
+			t.Error("a radio that its system has revived isn't present")
+		}
 		x.kill()
 		if _, present := x.after(0); present != 0 || x.fleet.Of(10821)[0].Registered != nil {
 			t.Errorf("after the program's death, %d are present: %+v", present, x.fleet.Of(10821))

@@ -53,8 +53,8 @@ func (f *Fleet) NewRoll(s System) *Roll {
 func (r *Roll) Heard(number string) { r.note(number, func(*Radio) {}) }
 
 // Register notes a radio that is switched on and in range.
-func (r *Roll) Register(number string, stunned bool) {
-	r.note(number, func(x *Radio) { x.Registered, x.Stunned = new(true), stunned })
+func (r *Roll) Register(number string) {
+	r.note(number, func(x *Radio) { x.Registered = new(true) })
 }
 
 // Leave notes a radio that is switched off or out of range.

@@ -88,7 +88,7 @@ type Message struct {
 	Lon        *float64 `json:"lon,omitempty"`
 	Accuracy   float64  `json:"accuracy,omitempty"`
 	Code       Word     `json:"code,omitempty"`
-	Stunned    bool     `json:"stunned,omitempty"`
+	Stunned    *bool    `json:"stunned,omitempty"`
 	Text       string   `json:"text,omitempty"`
 	Data       Octets   `json:"data,omitempty"`
 
