@@ -11,13 +11,13 @@ require (
 	github.com/asticode/go-astits v1.17.0
 	github.com/bluenviron/gohlslib/v2 v2.4.10
 	github.com/bluenviron/gortmplib v1.0.7
-	github.com/bluenviron/gortsplib/v5 v5.6.4
+	github.com/bluenviron/gortsplib/v5 v5.8.0
 	github.com/bluenviron/mediacommon/v2 v2.11.0
-	github.com/chromedp/cdproto v0.162.8
-	github.com/chromedp/chromedp v0.25.0
-	github.com/datarhei/gosrt v0.17.0
+	github.com/chromedp/cdproto v0.162.11
+	github.com/chromedp/chromedp v0.25.3
+	github.com/datarhei/gosrt v0.19.0
 	github.com/dgraph-io/badger/v4 v4.9.6
-	github.com/emiago/sipgo v1.7.6
+	github.com/emiago/sipgo v1.8.1
 	github.com/emmansun/gmsm v0.45.7
 	github.com/fxamacker/cbor/v2 v2.10.0
 	github.com/google/flatbuffers v26.12.11+incompatible
@@ -26,8 +26,8 @@ require (
 	github.com/hashicorp/golang-lru/v2 v2.0.7
 	github.com/hashicorp/raft v1.7.3
 	github.com/hashicorp/raft-wal v0.4.2
-	github.com/icholy/digest v1.2.0
-	github.com/klauspost/reedsolomon v1.15.0
+	github.com/icholy/digest v1.2.1
+	github.com/klauspost/reedsolomon v1.15.1
 	github.com/mattn/go-isatty v0.0.24
 	github.com/mattn/go-runewidth v0.0.35
 	github.com/miekg/dns v1.1.76
