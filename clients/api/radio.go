@@ -34,8 +34,8 @@ func (s *radioRoutes) subject() subject {
 				"dispatchers and the system administrator."},
 		command(fleet.Check, identity.TalkAnywhere, "Ask a radio whether it is there, and wait for its answer."),
 		command(fleet.Locate, identity.TalkAnywhere, "Ask a radio for its place, and wait until that is stored."),
-		command(fleet.Stun, identity.Stun, "Stun a lost radio, and wait until it confirms."),
-		command(fleet.Revive, identity.Stun, "Revive a stunned radio, and wait until it confirms."),
+		command(fleet.Stun, identity.Stun, "Stun a lost radio, and wait until it confirms. Until then the stun stays owed."),
+		command(fleet.Revive, identity.Stun, "Revive a stunned radio, and wait until it confirms. It withdraws an owed stun."),
 	}}
 }
 

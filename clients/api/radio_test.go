@@ -80,7 +80,7 @@ func TestRadiosWaitForTheUpgrade(t *testing.T) {
 }
 
 func TestStunningNeedsItsRightAndIsAuditedAlsoIfTheRadioIsSilent(t *testing.T) {
-	radios := fleet.New(nil, nil, nil)
+	radios := fleet.New(nil, nil, nil, nil)
 	var roll *fleet.Roll
 	roll = radios.NewRoll(fleet.System{Name: "PDT", Command: func(_ context.Context, _ fleet.Verb, number string) error {
 		if number != "701" {

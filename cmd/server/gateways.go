@@ -53,8 +53,8 @@ type equipment struct {
 // openGateways creates the configured gateways and devices.
 func (s *equipment) openGateways(context.Context) error {
 	s.openRadioNets()
-	s.fleet = fleet.New(s.nodes.topics(), func(unit fusion.Number) func() { return s.people.presence.Enter(unit, "radio") },
-		s.log)
+	s.fleet = fleet.New(s.node, s.nodes.topics(),
+		func(unit fusion.Number) func() { return s.people.presence.Enter(unit, "radio") }, s.log)
 	s.openSpool()
 	s.texted = handset.NewOutcomes(s.nodes.topics(), s.log)
 	list, err := s.warnings.openWarningGateways()

@@ -79,3 +79,31 @@ func (v *View) CheckRadiosKept(x Contact) error {
 	}
 	return err
 }
+
+// Stun (遥晕) records a radio that may be in a stranger's hands.
+type Stun struct {
+	Radio Radio     `json:"radio"` // with its system's name
+	Stage StunStage `json:"stage"`
+}
+
+// StunStage says how far a stun has come.
+type StunStage string
+
+// The stages.
+const (
+	NotStunned StunStage = ""
+	StunOwed   StunStage = "owed" // a dispatcher has ordered it, and the radio hasn't confirmed yet
+	StunDone   StunStage = "done"
+)
+
+// StunKey is the key of a radio's stun.
+func StunKey(r Radio) kv.Key { return table.Stun.Named(string(r.Key())) }
+
+// StunOf returns how far a radio's stun has come.
+func (v *View) StunOf(r Radio) (StunStage, error) {
+	x, _, err := kv.Find[Stun](v.r, StunKey(r))
+	return x.Stage, err
+}
+
+// Stuns lists the stuns of all systems.
+func (v *View) Stuns() ([]Stun, error) { return all[Stun](v, table.Stun.Key()) }

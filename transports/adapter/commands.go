@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/people/owners"
 	"github.com/guantong-net/guantong/fusion/radio/fleet"
 	"github.com/guantong-net/guantong/transports"
@@ -17,11 +18,15 @@ import (
 
 const maxCommands = 64 // that wait for their radios
 
-var errRadioSilent = fusion.E(fusion.Busy, "radio_silent", "the radio hasn't answered within %v", protocol.RadioWithin)
+var (
+	errRadioSilent = fusion.E(fusion.Busy, "radio_silent", "the radio hasn't answered within %v", protocol.RadioWithin)
+	errMayBeLost   = fusion.E(fusion.Busy, notify.OutOfReach, "the radio may be in a stranger's hands")
+)
 
 // commands is the role that keeps the roll of an adapter's radios, and passes a dispatcher's commands to them.
 type commands struct {
 	roll    *fleet.Roll
+	sender  *sender
 	session atomic.Pointer[session] // nil: the device is down
 	waiting atomic.Int32
 
@@ -31,7 +36,7 @@ type commands struct {
 
 // addCommands must come before the other roles, so that it sees every line.
 func (a *Adapter) addCommands(f *fleet.Fleet, people owners.System) *commands {
-	c := &commands{locating: make(map[chan struct{}]string)}
+	c := &commands{sender: a.sender, locating: make(map[chan struct{}]string)}
 	system := fleet.System{Name: a.settings.Name, Owners: people, Command: c.command}
 	if !a.settings.has(protocol.Radio) {
 		system.Prefix = system.Name
@@ -89,6 +94,10 @@ func (c *commands) command(ctx context.Context, verb fleet.Verb, number string) 
 		return fusion.E(fusion.Busy, "too_many_requests", "%d commands wait for their radios", maxCommands)
 	} else if s == nil {
 		return errDown
+	}
+	if verb == fleet.Stun {
+		isItsText := func(x *outgoing) bool { return x.message.Type == protocol.Text && string(x.message.To) == number }
+		c.sender.giveBack(isItsText, func(*outgoing) error { return errMayBeLost })
 	}
 	ctx, cancel := context.WithTimeoutCause(ctx, protocol.RadioWithin, errRadioSilent)
 	defer cancel()

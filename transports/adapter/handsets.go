@@ -126,8 +126,8 @@ func (h *handsets) Send(ctx context.Context, x notify.Text) error { return h.tex
 
 func (h *handsets) offer(x handset.Text) (withdraw func(), err error) {
 	radio := h.commands.roll.Of(x.To)
-	if radio.Stunned {
-		return nil, fusion.E(fusion.Busy, notify.OutOfReach, "the radio is stunned, so it may be in a stranger's hands")
+	if radio.MayBeLost() {
+		return nil, errMayBeLost
 	}
 	if h.refusals.Spent(x.To) {
 		return nil, fusion.E(fusion.Busy, h.refusalReason(x.To), "the adapter has just failed to reach this handset")

@@ -77,7 +77,7 @@ func runSystem(t *testing.T, script func(*fake, protocol.Message)) *system {
 		Talkgroups: []Talkgroup{{"9001", group}, {"9002", group + 1}}, Codes: map[string]string{"1": "收到"},
 		Handsets: handset.Config{People: []handset.Person{{Number: "701", Unit: 10821}}}}
 	x := &system{Adapter: newAdapter(s, quiet()), group: newTalkGroup(t), desk: &slowDesk{}}
-	x.fleet = fleet.New(nil, x.enter, nil)
+	x.fleet = fleet.New(nil, nil, x.enter, nil)
 	people := s.Handsets.Owners(nil)
 	commands := x.addCommands(x.fleet, people)
 	role, err := x.addRadio(x.group.deps, 0, people, x.group.raise)
@@ -179,6 +179,23 @@ func TestAnOwnerIsPresentWhileTheRadioIsOnAndAStunnedOneGetsNoTexts(t *testing.T
 		x.kill()
 		if _, present := x.after(0); present != 0 || x.fleet.Of(10821)[0].Registered != nil {
 			t.Errorf("after the program's death, %d are present: %+v", present, x.fleet.Of(10821))
+		}
+	})
+}
+
+func TestAStunTakesBackTheTextsThatWaitForItsRadio(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		x := runSystem(t, nil)
+		offer := func() error {
+			_, err := x.texts.offer(handset.Text{To: "701", Text: "转移", Done: func(err error) { x.note(fusion.ReasonOf(err)) }})
+			synctest.Wait()
+			return err
+		}
+		_, _ = offer(), offer()
+		go func() { _ = x.fleet.Command(t.Context(), "PDT", "701", fleet.Stun) }()
+		events, _ := x.after(0)
+		if err := offer(); !slices.Equal(events, []string{notify.OutOfReach}) || err == nil {
+			t.Errorf("the waiting text ends with %v, and a new one with %v", events, err)
 		}
 	})
 }

@@ -3,7 +3,8 @@
 //
 // Invariants:
 //
-//   - Nothing here is recorded. A radio system knows its radios best, and tells them again after each start.
+//   - Only stuns are recorded. A radio system knows the rest best, and tells it again after each start.
+//   - A stun is owed from the dispatcher's order until the radio confirms it, or somebody revives the radio.
 //   - A command succeeds only if the radio has answered.
 //   - Memory is limited, however many numbers a system invents.
 //

@@ -34,12 +34,23 @@ type Radio struct {
 	Unit       fusion.Number `json:"unit,omitempty"`       // its owner; 0: it has none
 	Registered *bool         `json:"registered,omitempty"` // it is switched on and in range; missing: that isn't known
 	Stunned    bool          `json:"stunned,omitempty"`    // it has confirmed that it is stunned
+	StunOwed   bool          `json:"stun_owed,omitempty"`  // it is stunned as soon as it can be reached
 	Heard      state.Millis  `json:"heard,omitempty"`      // when it was last heard, to the minute
 	Can        []Verb        `json:"can,omitempty"`        // call, check, locate, stun, revive: what works with it now
 }
 
+// MayBeLost reports whether a stranger may have the radio.
+func (r Radio) MayBeLost() bool { return r.Stunned || r.StunOwed }
+
+func (r Radio) with(stun state.StunStage) Radio {
+	r.Stunned, r.StunOwed = stun == state.StunDone, stun == state.StunOwed
+	return r
+}
+
 // Fleet has the radios of all nodes. A nil Fleet keeps and shows nothing.
 type Fleet struct {
+	record  Record
+	log     *slog.Logger
 	enter   func(fusion.Number) (leave func())
 	radios  *gossip.Table[Radio]  // by Radio.key
 	systems *gossip.Table[[]Verb] // those that work, by name
@@ -49,8 +60,8 @@ type Fleet struct {
 }
 
 // New starts sharing rolls between nodes. enter marks the owner of a registered radio as present.
-func New(open gossip.Open, enter func(fusion.Number) (leave func()), log *slog.Logger) *Fleet {
-	return &Fleet{enter: enter, rolls: make(map[string]*Roll),
+func New(record Record, open gossip.Open, enter func(fusion.Number) (leave func()), log *slog.Logger) *Fleet {
+	return &Fleet{record: record, log: log, enter: enter, rolls: make(map[string]*Roll),
 		radios:  gossip.NewTable[Radio](gossip.TableConfig{Open: open, Name: "radios", Limit: 100_000, Log: log}),
 		systems: gossip.NewTable[[]Verb](gossip.TableConfig{Open: open, Name: "radio systems", Limit: 1000, Log: log})}
 }
@@ -150,6 +161,14 @@ func (f *Fleet) Command(ctx context.Context, system, number string, verb Verb) e
 	if verb == Locate && roll.system.Owners.Unit(number) == 0 {
 		return fusion.E(fusion.Conflict, "radio_cannot", "a place is stored as the owner's, and this radio has none")
 	}
+	switch stage := roll.stuns.of(number); {
+	case verb == Stun && stage == state.NotStunned:
+		roll.oweStun(number)
+	case verb == Revive && stage == state.StunOwed:
+		roll.stuns.set(number, state.NotStunned)
+	}
+	roll.stuns.save(ctx)
+	defer roll.stuns.save(ctx)
 	return roll.system.Command(ctx, verb, roll.Of(number).Number)
 }
 

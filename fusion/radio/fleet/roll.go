@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"reflect"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -20,6 +21,7 @@ const (
 	maxHeard   = 20_000 // radios of a system that are remembered; the one that has been silent longest goes first
 	maxUnowned = 1000   // of these are shown
 	shareEvery = time.Second
+	stunEvery  = time.Minute // while a stun is owed, and the radio may be on
 )
 
 // System describes a gateway's radio system.
@@ -35,16 +37,22 @@ type System struct {
 type Roll struct {
 	fleet  *Fleet
 	system System
+	stuns  stuns
 
 	mu    sync.Mutex
 	heard *lru.LRU[string, Radio] // by number without leading zeros
+	tried map[string]time.Time    // when an owed stun was last sent, by the same
 	works bool
 	can   []Verb
 }
 
 // NewRoll makes the roll of a system. Others see it while it runs.
 func (f *Fleet) NewRoll(s System) *Roll {
-	r := &Roll{fleet: f, system: s}
+	r := &Roll{fleet: f, system: s, tried: make(map[string]time.Time),
+		stuns: stuns{system: s.Name, unsaved: make(map[state.Radio]state.Stun)}}
+	if f != nil {
+		r.stuns.record, r.stuns.log = f.record, f.log
+	}
 	r.heard, _ = lru.NewLRU[string, Radio](maxHeard, nil) // fails only for a size below 1
 	return r
 }
@@ -60,18 +68,48 @@ func (r *Roll) Register(number string) {
 // Leave notes a radio that is switched off or out of range.
 func (r *Roll) Leave(number string) { r.note(number, func(x *Radio) { x.Registered = new(false) }) }
 
-// Stunned notes that a radio has confirmed a stun, or a revive.
+// Stunned notes what a radio or its system says of a stun. One that is owed stays so until it is done.
 func (r *Roll) Stunned(number string, stunned bool) {
-	r.note(number, func(x *Radio) { x.Stunned = stunned })
+	if r.Heard(number); stunned {
+		r.stuns.set(number, state.StunDone)
+	} else if r.stuns.of(number) == state.StunDone {
+		r.stuns.set(number, state.NotStunned)
+	}
+}
+
+func (r *Roll) oweStun(number string) {
+	r.mu.Lock()
+	r.tried[strings.TrimLeft(number, "0")] = time.Now()
+	r.mu.Unlock()
+	r.stuns.set(number, state.StunOwed)
+}
+
+// dueStuns lists the radios to which an owed stun is sent now. One that is switched on again gets it at once.
+func (r *Roll) dueStuns(radios map[string]Radio) (numbers []string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	tried := make(map[string]time.Time)
+	for _, x := range radios {
+		if isOff := x.Registered != nil && !*x.Registered; !x.StunOwed || isOff || !slices.Contains(r.can, Stun) {
+			continue
+		}
+		key := strings.TrimLeft(x.Number, "0")
+		if tried[key] = r.tried[key]; time.Since(tried[key]) >= stunEvery {
+			tried[key], numbers = time.Now(), append(numbers, x.Number)
+		}
+	}
+	r.tried = tried
+	return numbers
 }
 
 // Of returns what has been heard of a radio. Its Number is as the system writes it, with or without leading zeros.
 func (r *Roll) Of(number string) Radio {
+	stun := r.stuns.of(number)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	x, _ := r.heard.Peek(strings.TrimLeft(number, "0"))
 	x.Number = cmp.Or(x.Number, number)
-	return x
+	return x.with(stun)
 }
 
 func (r *Roll) note(number string, change func(*Radio)) {
@@ -122,18 +160,19 @@ func (r *Roll) abilities() (can []Verb, works bool) {
 	return r.can, r.works
 }
 
-// all lists the radios that have an owner, and the latest of the others, by Radio.key.
+// all lists the radios that have an owner or a stun, and the latest of the others, by Radio.key.
 func (r *Roll) all() map[string]Radio {
 	r.mu.Lock()
 	oldestFirst := r.heard.Values()
 	r.mu.Unlock()
-	list, unowned := make(map[string]Radio), 0
+	list, unowned, stuns := make(map[string]Radio), 0, r.stuns.all()
 	add := func(x Radio) {
+		x = x.with(stuns[strings.TrimLeft(x.Number, "0")].Stage)
 		x.System, x.Entry = r.system.Name, state.RadioIn(r.system.Prefix, x.Number)
 		if x.Unit = r.system.Owners.Unit(x.Number); x.Unit == 0 {
 			unowned++
 		}
-		if _, listed := list[x.key()]; !listed && (x.Unit != 0 || unowned <= maxUnowned) {
+		if _, listed := list[x.key()]; !listed && (x.Unit != 0 || x.MayBeLost() || unowned <= maxUnowned) {
 			list[x.key()] = x
 		}
 	}
@@ -141,6 +180,10 @@ func (r *Roll) all() map[string]Radio {
 		add(oldestFirst[len(oldestFirst)-1-i])
 	}
 	for _, number := range r.system.Owners.Numbers() {
+		add(Radio{Number: number})
+	}
+	for _, x := range stuns {
+		_, number := x.Radio.Parts()
 		add(Radio{Number: number})
 	}
 	return list
@@ -155,7 +198,7 @@ func (r *Roll) of(unit fusion.Number) (list []Radio) {
 	return list
 }
 
-// Run shows the roll to all nodes, and keeps the owners of registered radios present, until ctx ends.
+// Run shows the roll to all nodes, keeps the owners of registered radios present, and sends owed stuns, until ctx ends.
 func (r *Roll) Run(ctx context.Context) {
 	f := r.fleet
 	if f == nil {
@@ -165,8 +208,19 @@ func (r *Roll) Run(ctx context.Context) {
 	f.rolls[r.system.Name] = r
 	f.mu.Unlock()
 	shown := shown{fleet: f, present: make(map[fusion.Number]func())}
+	var work sync.WaitGroup
+	defer work.Wait()
+	work.Go(func() {
+		for range jobs.NowAndEvery(ctx, shareEvery) {
+			r.stuns.save(ctx)
+		}
+	})
 	for range jobs.NowAndEvery(ctx, shareEvery) {
-		shown.update(r.all())
+		radios := r.all()
+		shown.update(radios)
+		for _, number := range r.dueStuns(radios) {
+			work.Go(func() { _ = r.system.Command(ctx, Stun, number) }) // it stays owed if this fails
+		}
 	}
 	shown.update(nil)
 	f.mu.Lock()
@@ -187,7 +241,7 @@ func (s *shown) update(now map[string]Radio) {
 		if !reflect.DeepEqual(x, s.radios[key]) {
 			s.fleet.radios.Set(key, x)
 		}
-		if x.Unit != 0 && x.Registered != nil && *x.Registered && !x.Stunned {
+		if x.Unit != 0 && x.Registered != nil && *x.Registered && !x.MayBeLost() {
 			on[x.Unit] = true
 		}
 	}

@@ -82,3 +82,15 @@ func (c *Change) dropContact(unit fusion.Number) {
 	c.Delete(table.Contact.Of(unit))
 	c.EmitDeleted("contact", unit.String())
 }
+
+func (c *Change) setStun(x state.Stun) error {
+	if err := x.Radio.Check(); err != nil {
+		return err
+	}
+	if x.Stage == state.NotStunned {
+		c.Delete(state.StunKey(x.Radio))
+	} else {
+		c.Save(state.StunKey(x.Radio), x)
+	}
+	return nil
+}

@@ -35,6 +35,9 @@ func UnitSubject() Subject {
 				Run: described((*Change).setContact, contactChanges), Audit: "contact.set",
 				UsesNew: func(x state.Contact) bool { return len(x.Radios) > 0 },
 			},
+			command.RadioStun: OnCommand[state.Stun]{
+				Run: (*Change).setStun, IsNew: true, Class: FollowUp, Reserve: UseReserveShare,
+			},
 			command.PersonVet: OnCommand[state.Vetting]{Run: (*Change).vet, Audit: "unit.vet"},
 			command.PeopleMerge: OnCommand[state.PeopleMerge]{
 				Run: (*Change).mergePeople, Audit: "unit.merge",

@@ -256,6 +256,8 @@ const (
 	TAKTell   Type = 803 // state.ToldDrawing
 	TAKShow   Type = 804 // state.TAKItemsChange
 
+	RadioStun Type = 950 // state.Stun
+
 	StreamKeyAdd    Type = 865 // state.StreamKey
 	StreamKeyRevoke Type = 866 // state.IDKey
 

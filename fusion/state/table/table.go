@@ -260,6 +260,9 @@ const (
 // RadioOwner: Radio.Key → unit.
 const RadioOwner kv.Table = 0x9D
 
+// Stun: Radio.Key → Stun.
+const Stun kv.Table = 0x9E
+
 // FileSketch has the sketches of our attachments that are owed, or can't be made: see file_sketch.go.
 const FileSketch kv.Table = 0x9C
 

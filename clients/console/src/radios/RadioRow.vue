@@ -29,8 +29,9 @@ const press = (verb: Verb) => (verb === 'call' ? run(call) : radios.command(prop
   <div class="radio" :data-testid="`radio-${digitsOf(radio)}`">
     <div class="row">
       <b>{{ radio.system }} {{ radio.number }}</b>
-      <span class="chip" :class="state === 'registered' && !radio.stunned ? 'good' : 'dim'">{{ $t(`radios.state.${state}`) }}</span>
+      <span class="chip" :class="state === 'registered' && !radio.stunned && !radio.stun_owed ? 'good' : 'dim'">{{ $t(`radios.state.${state}`) }}</span>
       <span v-if="radio.stunned" class="chip warn">{{ $t('radios.stunned') }}</span>
+      <span v-if="radio.stun_owed" class="chip warn">{{ $t('radios.stun_owed') }}</span>
       <span class="dim">{{ radio.heard ? $t('radios.heard', { ago: ago(minute - radio.heard) }) : $t('radios.never_heard') }}</span>
     </div>
     <div class="row">

@@ -31,7 +31,8 @@ function failure(verb: Command, err: unknown): string {
   const wasRefused = err instanceof WireError && !err.transient && err.fault !== 'broken'
   // The server may end the request before the radio's time is over.
   const why = err instanceof WireError && err.reason === 'timeout' ? t('reason.radio_silent') : explain(err)
-  if (changesRadio(verb) && !wasRefused) return t(`radios.unconfirmed.${verb}`, { why })
+  const staysOwed = verb === 'stun' && err instanceof WireError && err.reason === 'radio_refused'
+  if (staysOwed || (changesRadio(verb) && !wasRefused)) return t(`radios.unconfirmed.${verb}`, { why })
   return t('radios.failed', { verb: t(`radios.verb.${verb}`), why })
 }
 

@@ -2,13 +2,13 @@
 export const zh = {
   radios: {
     title: '电台', one: '电台 {radio}', of: '{who}（电台 {radio}）',
-    state: { registered: '在网', left: '已离网', unknown: '状态不明' }, stunned: '已遥晕',
+    state: { registered: '在网', left: '已离网', unknown: '状态不明' }, stunned: '已遥晕', stun_owed: '待遥晕',
     heard: '最近活动：{ago}', never_heard: '尚无活动',
     verb: { call: '单呼', check: '在线检测', locate: '位置上拉', stun: '遥晕', revive: '复活' },
     waiting: '{verb}：正在等待电台应答…', failed: '{verb}未成功：{why}',
     done: { check: '电台已应答，在线', locate: '已收到电台的位置', stun: '电台已确认遥晕', revive: '电台已确认复活' },
     unconfirmed: {
-      stun: '遥晕未确认：{why}。该电台可能仍能收听和发射，请稍后再试。',
+      stun: '遥晕未确认：{why}。该电台可能仍能收听和发射。系统不再向它发短信，并会继续下发遥晕；如已找回，请点“复活”。',
       revive: '复活未确认：{why}。该电台可能仍不能使用，请稍后再试。',
     },
     stun_sure: '遥晕{who}的电台 {radio}？\n复活之前，这部电台不能通话，也可能无法求救。',
@@ -32,7 +32,7 @@ export const zh = {
 export const en: typeof zh = {
   radios: {
     title: 'Radios', one: 'Radio {radio}', of: '{who} (radio {radio})',
-    state: { registered: 'registered', left: 'has left', unknown: 'state unknown' }, stunned: 'stunned',
+    state: { registered: 'registered', left: 'has left', unknown: 'state unknown' }, stunned: 'stunned', stun_owed: 'stun pending',
     heard: 'last heard: {ago}', never_heard: 'not heard yet',
     verb: { call: 'Private call', check: 'Check', locate: 'Locate', stun: 'Stun', revive: 'Revive' },
     waiting: '{verb}: waiting for the radio…', failed: '{verb} failed: {why}',
@@ -41,7 +41,8 @@ export const en: typeof zh = {
       stun: 'The radio has confirmed that it is stunned', revive: 'The radio has confirmed that it works again',
     },
     unconfirmed: {
-      stun: 'The stun is not confirmed: {why}. The radio may still listen and transmit. Try again later.',
+      stun: 'The stun is not confirmed: {why}. The radio may still listen and transmit. '
+        + 'It gets no more texts, and the server keeps trying. If it is found, press Revive.',
       revive: 'The revival is not confirmed: {why}. The radio may still be stunned. Try again later.',
     },
     stun_sure: 'Stun the radio {radio} of {who}?\nUntil it is revived, it can’t talk, and perhaps can’t call for help.',

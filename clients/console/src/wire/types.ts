@@ -3384,6 +3384,7 @@ export interface Radio {
   unit?: Num
   registered?: boolean
   stunned?: boolean
+  stun_owed?: boolean
   heard?: number
   can?: Verb[]
 }

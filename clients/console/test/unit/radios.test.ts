@@ -147,7 +147,7 @@ describe('a person’s card', () => {
     ['遥晕未确认：电台没有应答', async () => refusal(503, 'busy', 'radio_silent')],
     ['遥晕未确认：电台没有应答', async () => refusal(503, 'cut_off', 'timeout')],
     ['遥晕未确认', () => Promise.reject(new TypeError('the connection broke'))],
-    ['遥晕未成功：电台系统拒绝执行 (no licence)', async () => refusal(409, 'conflict', 'radio_refused', 'no licence')],
+    ['遥晕未确认：电台系统拒绝执行 (no licence)', async () => refusal(409, 'conflict', 'radio_refused', 'no licence')],
   ])('says %s', async (words, failure) => {
     answer = failure
     await open()
