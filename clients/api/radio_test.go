@@ -86,7 +86,7 @@ func TestStunningNeedsItsRightAndIsAuditedAlsoIfTheRadioIsSilent(t *testing.T) {
 		if number != "701" {
 			return fusion.E(fusion.Busy, "radio_silent", "")
 		}
-		roll.Stunned(number, true)
+		roll.Obeyed(number, fleet.Stun)
 		return nil
 	}})
 	roll.Up([]fleet.Verb{fleet.Stun})

@@ -74,6 +74,7 @@ type Channel struct {
 	heardNet      string // the net on which somebody talks
 	txCommands    chan txCommand
 	done          <-chan struct{} // closed when Run ends
+	joinNow       func()          // is join, with the context of Run
 
 	failedJoins int  // in a row
 	alarmed     bool // the present call was reported as an emergency
@@ -172,7 +173,7 @@ func (c *Channel) Run(ctx context.Context) error {
 	defer c.deps.Nets.remove(c)
 	var transmitter sync.WaitGroup
 	ctx, stop := context.WithCancel(ctx)
-	c.done = ctx.Done()
+	c.done, c.joinNow = ctx.Done(), func() { c.join(ctx) }
 	// The transmitter has its own goroutine, since keying may take a second.
 	transmitter.Go(func() { c.transmit(ctx) })
 	defer transmitter.Wait()
@@ -187,10 +188,7 @@ func (c *Channel) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-c.wake:
-			wasUp := c.up
-			if c.handleEvents(); c.up && !wasUp {
-				c.join(ctx)
-			}
+			c.handleEvents()
 		case <-timer.C:
 			c.tick()
 		case <-join.C:

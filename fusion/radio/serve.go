@@ -143,6 +143,9 @@ func (c *Channel) setInService(on bool) {
 		return
 	}
 	c.up = on
+	if on { // a radio may be talking already
+		c.joinNow()
+	}
 	c.act(c.machine.Up(time.Now(), on))
 	for _, s := range c.seats {
 		if s != nil {

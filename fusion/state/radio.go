@@ -94,6 +94,7 @@ const (
 	NotStunned StunStage = ""
 	StunOwed   StunStage = "owed" // a dispatcher has ordered it, and the radio hasn't confirmed yet
 	StunDone   StunStage = "done"
+	StunTold   StunStage = "told" // the radio's system has done it, and may undo it
 )
 
 // StunKey is the key of a radio's stun.

@@ -495,6 +495,11 @@ func (s *Switchboard) bridge(c *liveCall) {
 	s.releaseReferrer(c)
 	c.returnTo = 0
 	if c.Talk.IsZero() {
+		for _, p := range c.parties() {
+			if _, needsKey := p.line.(HalfDuplexLine); needsKey && c.ByUnit != 0 && len(c.parties()) == 1 {
+				c.Floor = true
+			}
+		}
 		c.Talk = s.deps.Talks.OpenCall(c.ID, c.Floor)
 	}
 	if c.Answered.IsZero() {

@@ -85,6 +85,10 @@ type Line interface {
 	Hang(Cause)
 }
 
+// HalfDuplexLine is a Line whose far end can't talk while it receives, such as a radio. A console talks to it by the
+// key, since the noise of an open microphone would silence it.
+type HalfDuplexLine interface{ HalfDuplex() }
+
 // Carrier is implemented by a Line that another node can take over when this one fails.
 type Carrier interface {
 	// Carry returns what Deps.TakeUp of another node needs, or "" if no node can take the line over. It is

@@ -469,6 +469,23 @@ func TestTheDutyPhoneAnswersAQueuedCall(t *testing.T) {
 	})
 }
 
+type radioLine struct{ *line }
+
+func (radioLine) HalfDuplex() {}
+
+func TestAConsoleTalksToARadioByTheKey(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newSite(t)
+		l := &line{id: s.newID(), caller: switchboard.Caller{Digits: "1", Trunk: "pstn"}, board: s.board}
+		s.board.Incoming(radioLine{l}, "110")
+		synctest.Wait()
+		c, err := s.board.Answer(s.onlyCall(t).ID, dispatcher)
+		if synctest.Wait(); err != nil || !c.Floor || !l.seated() || l.duplex {
+			t.Errorf("%+v %v", c, err)
+		}
+	})
+}
+
 func TestAConsoleAnswersHoldsAndResumes(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)

@@ -28,15 +28,16 @@ type program interface {
 
 // Adapter keeps an adapter's program running. It implements transports.Gateway.
 type Adapter struct {
-	settings Settings
-	roles    roles
-	sender   *sender // of packets and texts, which share the device's period
-	calls    *calls  // nil without the role radio
-	remote   *remote // nil: the server starts the program
-	health   *health
-	log      *slog.Logger
-	logLines *rate.Limiter // of all runs
-	start    func() (program, error)
+	settings  Settings
+	roles     roles
+	sender    *sender // of packets and texts, which share the device's period
+	calls     *calls  // nil without the role radio
+	remote    *remote // nil: the server starts the program
+	health    *health
+	log       *slog.Logger
+	logLines  *rate.Limiter // of all runs
+	start     func() (program, error)
+	mayBeLost func(radio string) bool
 }
 
 const (
@@ -51,7 +52,7 @@ func newAdapter(s Settings, log *slog.Logger) *Adapter {
 	start := func() (program, error) { return child.Start(s.Command, cmp.Or(s.Directory, "/")) }
 	h := newHealth(log)
 	return &Adapter{settings: s, health: h, sender: newSender(s, h), log: log, start: start,
-		logLines: rate.NewLimiter(loggedPerSecond, loggedAtOnce)}
+		logLines: rate.NewLimiter(loggedPerSecond, loggedAtOnce), mayBeLost: func(string) bool { return false }}
 }
 
 // Name implements transports.Gateway.

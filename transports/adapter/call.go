@@ -106,6 +106,9 @@ func (c *call) ID() fusion.ID { return c.id }
 // Caller implements switchboard.Line.
 func (c *call) Caller() switchboard.Caller { return c.caller }
 
+// HalfDuplex implements switchboard.HalfDuplexLine.
+func (c *call) HalfDuplex() {}
+
 // Ringing implements switchboard.Line. The radio system lets the caller hear that it rings.
 func (c *call) Ringing() {}
 

@@ -41,9 +41,11 @@ func (a *Adapter) addCommands(f *fleet.Fleet, people owners.System) *commands {
 	if !a.settings.has(protocol.Radio) {
 		system.Prefix = system.Name
 	}
-	c.roll, a.roles = f.NewRoll(system), append(a.roles, c)
+	c.roll, a.roles, a.mayBeLost = f.NewRoll(system), append(a.roles, c), c.mayBeLost
 	return c
 }
+
+func (c *commands) mayBeLost(number string) bool { return c.roll.Of(number).MayBeLost() }
 
 func (c *commands) run(ctx context.Context)           { c.roll.Run(ctx) }
 func (c *commands) describe(*transports.GatewayState) {}
@@ -71,7 +73,7 @@ func (c *commands) hear(s *session, m protocol.Message) bool {
 	switch number := string(m.From); {
 	case m.Type == protocol.Register:
 		if m.Stunned != nil { // a lost radio that is switched on again is still stunned
-			c.roll.Stunned(number, *m.Stunned)
+			c.roll.Told(number, *m.Stunned)
 		}
 		c.roll.Register(number)
 	case m.Type == protocol.Leave:
@@ -125,7 +127,7 @@ func (c *commands) ask(ctx context.Context, s *session, verb fleet.Verb, number 
 	go func() { // ends with the session at the latest
 		err := <-answer
 		if err == nil && (verb == fleet.Stun || verb == fleet.Revive) {
-			c.roll.Stunned(number, verb == fleet.Stun)
+			c.roll.Obeyed(number, verb)
 		} else if err == nil && verb == fleet.Check {
 			c.roll.Heard(number)
 		}

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -16,6 +18,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/notify/handset"
 	"github.com/guantong-net/guantong/fusion/people/owners"
 	"github.com/guantong-net/guantong/fusion/quota"
+	"github.com/guantong-net/guantong/fusion/radio/fleet"
+	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/adapter/protocol"
 )
@@ -71,7 +75,11 @@ func (h *handsets) hear(s *session, m protocol.Message) bool {
 		}
 		s.reply(m.ID, nil)
 	case protocol.Place:
-		if h.people.Unit(string(m.From)) != 0 {
+		if from := string(m.From); h.commands.mayBeLost(from) { // its owner isn't there
+			h.found(from, *m.Lat, *m.Lon, m.At(time.Now()))
+			s.reply(m.ID, nil)
+			break
+		} else if h.people.Unit(from) != 0 {
 			h.intake.take(s, m)
 			break
 		}
@@ -87,6 +95,13 @@ func (h *handsets) hear(s *session, m protocol.Message) bool {
 		return false
 	}
 	return true
+}
+
+func (h *handsets) found(number string, lat, lon float64, at time.Time) {
+	if !input.NoFix(lat, lon) {
+		h.commands.roll.Found(number, fleet.Place{Lat: lat, Lon: lon, At: state.MillisOf(at)})
+		h.commands.located(number, at)
+	}
 }
 
 func (h *handsets) store(ctx context.Context, m protocol.Message) error {
@@ -124,10 +139,26 @@ func (h *handsets) Address(p notify.Person, text string) (number string, charact
 // Send implements notify.Texter.
 func (h *handsets) Send(ctx context.Context, x notify.Text) error { return h.texter().Send(ctx, x) }
 
+// bestRadio returns the first of its owner's radios that is most likely to get a text. A stranger has only this one.
+func (h *handsets) bestRadio(number string) fleet.Radio {
+	rank := func(r fleet.Radio) int {
+		return slices.Index([]bool{r.MayBeLost(), r.IsOff(), !r.IsOn(), true}, true)
+	}
+	best := h.commands.roll.Of(number)
+	for _, other := range h.people.NumbersOf(h.people.Unit(number)) {
+		if r := h.commands.roll.Of(other); rank(r) > rank(best) {
+			best = r
+		}
+	}
+	return best
+}
+
 func (h *handsets) offer(x handset.Text) (withdraw func(), err error) {
-	radio := h.commands.roll.Of(x.To)
-	if radio.MayBeLost() {
+	radio := h.bestRadio(x.To)
+	if x.To = radio.Number; radio.MayBeLost() {
 		return nil, errMayBeLost
+	} else if radio.IsOff() { // some systems would take the text, and then give it up
+		return nil, fusion.E(fusion.Busy, notify.OutOfReach, "the radio is off or out of range")
 	}
 	if h.refusals.Spent(x.To) {
 		return nil, fusion.E(fusion.Busy, h.refusalReason(x.To), "the adapter has just failed to reach this handset")
@@ -135,7 +166,7 @@ func (h *handsets) offer(x handset.Text) (withdraw func(), err error) {
 	m := protocol.Message{Type: protocol.Text, ID: newID(), To: protocol.Word(radio.Number), Text: x.Text}
 	attempt, _ := h.attempts.Get(x.Key)
 	if !x.Key.IsZero() { // the next node gives it the same ID, so the adapter can tell that it has sent it
-		m.ID = protocol.Word(x.Key.Derive(strconv.Itoa(attempt)).String())
+		m.ID = protocol.Word(x.Key.Derive(strconv.Itoa(attempt) + " " + strings.TrimLeft(x.To, "0")).String())
 	}
 	if x.Delivered != nil {
 		h.receipts.Add(m.ID, x.Delivered)
@@ -155,8 +186,7 @@ func (h *handsets) offer(x handset.Text) (withdraw func(), err error) {
 
 // refusalReason blames the radio if its system hasn't said that it is on. Other networks don't tell.
 func (h *handsets) refusalReason(number string) string {
-	on := h.commands.roll.Of(number).Registered
-	if (on == nil && h.adapter.calls != nil) || (on != nil && !*on) {
+	if r := h.commands.roll.Of(number); r.IsOff() || (!r.IsOn() && h.adapter.calls != nil) {
 		return notify.OutOfReach
 	}
 	return "text_not_sent"

@@ -95,8 +95,9 @@ func (s Settings) open(h kind.Host) (parts kind.Parts, err error) {
 		}
 	}
 	if s.has(protocol.Handsets) {
-		role := a.addHandsets(people, commands)
-		parts.Texter, parts.Desk = role, h.Desk(s.people(), role.texter)
+		role, behind := a.addHandsets(people, commands), s.people()
+		behind.MayBeLost = commands.mayBeLost
+		parts.Texter, parts.Desk = role, h.Desk(behind, role.texter)
 		role.desk = parts.Desk
 	}
 	if s.has(protocol.Packets) {
@@ -120,5 +121,9 @@ func (a *Adapter) openRadio(h kind.Host, people owners.System) (inCall func() bo
 		return nil, err
 	}
 	role.calls.board = h.Calls
+	role.isMember = func(unit, group fusion.Number) bool {
+		_, err := state.Look(h.Record, func(v *state.View) (state.Member, error) { return v.Member(group, unit) })
+		return err == nil
+	}
 	return role.inCall, nil
 }

@@ -6,8 +6,11 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
+
+	lru "github.com/hashicorp/golang-lru/v2"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/inbox"
@@ -30,8 +33,10 @@ type raiser func(context.Context, state.Alert) error
 type radioRole struct {
 	settings Settings
 	health   *health
-	people   owners.System
-	channels map[protocol.Word]*channel // by talkgroup; empty for the one channel of Settings.Groups
+	holder   func(number string) fusion.Number    // 0: a stranger has the radio, or may have
+	isMember func(unit, group fusion.Number) bool // may be nil
+	talked   *lru.Cache[string, protocol.Word]    // the talkgroup of each radio's last burst
+	channels map[protocol.Word]*channel           // by talkgroup; empty for the one channel of Settings.Groups
 	calls    *calls
 	intake   *intake
 	raise    raiser
@@ -41,10 +46,22 @@ type radioRole struct {
 // addRadio adds the role. wait is how long speech waits for its frequency; 0: as usual.
 func (a *Adapter) addRadio(d radio.Deps, wait time.Duration, people owners.System, raise raiser) (*radioRole, error) {
 	s := a.settings
-	d.Owner = func(_, number string) string { return people.Name(number) }
+	holder := func(number string) fusion.Number {
+		if a.mayBeLost(number) {
+			return 0
+		}
+		return people.Unit(number)
+	}
+	d.Owner = func(_, number string) string {
+		if holder(number) == 0 {
+			return ""
+		}
+		return people.Name(number)
+	}
 	d.Standby = a.isShownElsewhere
-	r := &radioRole{settings: s, health: a.health, people: people, channels: make(map[protocol.Word]*channel),
+	r := &radioRole{settings: s, health: a.health, holder: holder, channels: make(map[protocol.Word]*channel),
 		calls: newCalls(s, d, a.health), raise: raise, alarms: quota.NewRate(1/alarmEvery.Seconds(), 1, time.Now)}
+	r.talked, _ = lru.New[string, protocol.Word](maxHandsets) // fails only for a size below 1
 	r.intake = newIntake(people, a.health, r.store)
 	for talkgroup, c := range s.channels() {
 		c.Wait = wait
@@ -118,6 +135,9 @@ func (r *radioRole) hearSpeech(s *session, m protocol.Message) error {
 		r.alarmIf(m.Emergency, m, callOf(m))
 		return r.refuse(s, m)
 	case m.Type == protocol.Talk:
+		if m.Talkgroup != "" {
+			r.talked.Add(strings.TrimLeft(string(m.From), "0"), m.Talkgroup)
+		}
 		r.alarmIf(m.Emergency, m, c.receiver.talk(callOf(m)))
 	case m.Type == protocol.Speech:
 		c.receiver.speech(m.Data)
@@ -177,9 +197,26 @@ func (r *radioRole) alarmIf(emergency bool, m protocol.Message, call radio.Call)
 
 // store raises the alert for the unit that carries the radio, or else for the adapter's own.
 func (r *radioRole) store(ctx context.Context, m protocol.Message) error {
-	name, unit := r.settings.Name, cmp.Or(r.people.Unit(string(m.From)), r.settings.Handsets.Unit)
+	holder := r.holder(string(m.From))
+	name, unit := r.settings.Name, cmp.Or(holder, r.settings.Handsets.Unit)
 	// In English: "[gateway] radio N has raised an emergency alarm (number not verified)".
 	text := fmt.Sprintf("【%s】电台 %s 发出紧急告警（号码未鉴权）%s", name, notify.Label(string(m.From)), inbox.Printable(m.Text))
-	return r.raise(ctx, state.Alert{ID: keyOf(m).Derive(name), Unit: unit, Group: r.settings.groupOf(m.Talkgroup),
+	return r.raise(ctx, state.Alert{ID: keyOf(m).Derive(name), Unit: unit, Group: r.groupOf(m, holder),
 		Text: text, Device: state.RadioDevice(callOf(m).Unit, name), Lat: m.Lat, Lon: m.Lon})
+}
+
+// groupOf returns the group in which a radio that calls for help most likely listens.
+func (r *radioRole) groupOf(m protocol.Message, holder fusion.Number) fusion.Number {
+	last, _ := r.talked.Peek(strings.TrimLeft(string(m.From), "0"))
+	for _, fits := range []func(Talkgroup) bool{
+		func(t Talkgroup) bool { return t.Number == string(m.Talkgroup) },
+		func(t Talkgroup) bool { return t.Number == string(last) },
+		func(t Talkgroup) bool { return r.isMember != nil && r.isMember(holder, t.Group) },
+		func(Talkgroup) bool { return true },
+	} {
+		if i := slices.IndexFunc(r.settings.Talkgroups, fits); i >= 0 {
+			return r.settings.Talkgroups[i].Group
+		}
+	}
+	return r.settings.Groups[0]
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -186,14 +185,6 @@ func (s Settings) channels() map[protocol.Word]radio.Config {
 	}
 	all[""] = c
 	return all
-}
-
-// groupOf returns the group of a talkgroup, or else the first.
-func (s Settings) groupOf(talkgroup protocol.Word) fusion.Number {
-	if len(s.Talkgroups) == 0 {
-		return s.Groups[0]
-	}
-	return s.Talkgroups[max(0, slices.IndexFunc(s.Talkgroups, func(t Talkgroup) bool { return t.Number == string(talkgroup) }))].Group
 }
 
 func (s Settings) net() string { return cmp.Or(s.Net, s.Name) }

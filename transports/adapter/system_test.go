@@ -2,6 +2,7 @@ package adapter
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -12,9 +13,13 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/notify/handset"
+	"github.com/guantong-net/guantong/fusion/people/owners"
 	"github.com/guantong-net/guantong/fusion/radio/fleet"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
+	"github.com/guantong-net/guantong/testbed/rig/memstate"
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/adapter/protocol"
 	"github.com/guantong-net/guantong/transports/kind"
@@ -27,6 +32,7 @@ type system struct {
 	group *talkGroup
 	desk  *slowDesk
 	texts *handsets
+	radio *radioRole
 	fleet *fleet.Fleet
 
 	mu      sync.Mutex
@@ -84,6 +90,7 @@ func runSystem(t *testing.T, script func(*fake, protocol.Message)) *system {
 	if err != nil || s.check(1) != nil {
 		t.Fatal(err, s.check(1))
 	}
+	x.radio = role
 	role.calls.board = kind.Calls{Events: x, Incoming: x}
 	x.texts = x.addHandsets(people, commands)
 	x.texts.desk = x.desk
@@ -198,6 +205,79 @@ func TestAStunTakesBackTheTextsThatWaitForItsRadio(t *testing.T) {
 			t.Errorf("the waiting text ends with %v, and a new one with %v", events, err)
 		}
 	})
+}
+
+func TestALostRadioTellsOnlyItsOwnPlaceAndItsRedKeyNamesNobody(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		x := runSystem(t, nil)
+		x.latest().say(`{"type":"register","from":"701","stunned":true}`)
+		x.latest().say(`{"type":"place","from":"701","lat":28,"lon":119}`)
+		x.latest().say(`{"type":"sos","id":"1","from":"701"}`)
+		x.after(time.Second)
+		x.group.mu.Lock()
+		defer x.group.mu.Unlock()
+		if r := x.fleet.Of(10821)[0]; r.Place == nil || r.Place.Lat != 28 || len(x.group.alerts) != 1 || x.group.alerts[0].Unit != 0 {
+			t.Errorf("%+v, alerts %+v", r, x.group.alerts)
+		}
+	})
+}
+
+func TestARedKeyGoesToTheGroupInWhichItsRadioListens(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		x := runSystem(t, nil)
+		x.radio.isMember = func(unit, g fusion.Number) bool { return unit == 10821 && g == group+1 }
+		x.latest().say(`{"type":"talk","talkgroup":9002,"from":"702"}`)
+		for _, from := range []string{"701", "702", "703"} {
+			x.latest().say(`{"type":"sos","id":%[1]q,"from":%[1]q}`, from)
+			x.after(time.Second)
+		}
+		x.group.mu.Lock()
+		defer x.group.mu.Unlock()
+		for i, want := range []fusion.Number{group + 1, group + 1, group} {
+			if got := x.group.alerts[i].Group; got != want {
+				t.Errorf("alert %d is in group %s, want %s", i, got, want)
+			}
+		}
+	})
+}
+
+func TestATextGoesToTheRadioThatIsOnAndWaitsWhileNoneIs(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		x, book := runSystem(t, func(f *fake, m protocol.Message) {
+			if m.Type == protocol.Text {
+				f.ok(m)
+			}
+		}), bookWith(t, state.Contact{Unit: 10821, Radios: []state.Radio{"701", "711", "北斗:721"}})
+		x.texts.people = book.System(nil, owners.AnyRadio)
+		for _, step := range []struct{ line, want string }{
+			{`"register","from":"711"`, "711"}, {`"register","from":"701"`, "701"}, {`"register","from":"701","stunned":true`, "711"},
+			{`"leave","from":"711"`, notify.OutOfReach},
+		} {
+			x.latest().say(`{"type":%s}`, step.line)
+			x.after(0)
+			_, err := x.texts.offer(handset.Text{To: "701", Text: "转移", Done: func(error) {}})
+			x.after(0)
+			sent := x.latest().lines(protocol.Text)
+			got := string(sent[len(sent)-1].To)
+			if err != nil {
+				got = fusion.ReasonOf(err)
+			}
+			if got != step.want {
+				t.Errorf("after %s: %s, want %s", step.line, got, step.want)
+			}
+		}
+	})
+}
+
+func bookWith(t *testing.T, x state.Contact) *owners.Book {
+	record, err := memstate.New()
+	book := owners.NewBook(record)
+	err = errors.Join(err, record.Do(command.UnitSet, state.Unit{Number: x.Unit, Name: "巡查员", Kind: state.PersonUnit}),
+		record.Do(command.ContactSet, x), book.Load())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return book
 }
 
 func TestAStunThatIsConfirmedTooLateIsStillShown(t *testing.T) {

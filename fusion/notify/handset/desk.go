@@ -1,6 +1,7 @@
 package handset
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -33,6 +34,8 @@ type Config struct {
 	Roams bool `yaml:"-"`
 	// ListedOnly makes everybody but the handsets' owners a stranger, even with a mobile from the address book.
 	ListedOnly bool `yaml:"-"`
+	// MayBeLost reports whether a handset counts as a stranger's, though it has an owner. It may be nil.
+	MayBeLost func(number string) bool `yaml:"-"`
 }
 
 // Person is somebody with a handset.
@@ -162,7 +165,17 @@ func (o *Desk) Run(ctx context.Context) {
 }
 
 // unitAt returns the unit whose handset has a number, or 0.
-func (o *Desk) unitAt(number string) fusion.Number { return o.people.Unit(number) }
+func (o *Desk) unitAt(number string) fusion.Number {
+	if o.cfg.MayBeLost != nil && o.cfg.MayBeLost(number) {
+		return 0
+	}
+	return o.people.Unit(number)
+}
+
+// listedAs returns the number by which warnings know a handset's owner, who may have several.
+func (o *Desk) listedAs(number string) string {
+	return cmp.Or(o.people.Number(o.unitAt(number)), number)
+}
 
 // mayBeKnown reports whether a number may stand for somebody in the address book or on a warning's list.
 func (o *Desk) mayBeKnown(number string) bool { return !o.cfg.ListedOnly || o.unitAt(number) != 0 }

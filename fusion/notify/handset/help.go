@@ -50,7 +50,7 @@ func (o *Desk) pleaWithoutReader(d draft) {
 
 // typedSOS raises an alert for a text that calls for help, unless it has raised one already as a reply to a warning.
 func (o *Desk) typedSOS(id fusion.ID, d draft) {
-	if o.deps.RaisesHelp != nil && o.deps.RaisesHelp(d.from, d.text) {
+	if o.deps.RaisesHelp != nil && o.mayBeKnown(d.from) && o.deps.RaisesHelp(o.listedAs(d.from), d.text) {
 		return
 	}
 	from := notify.Label(d.from)

@@ -115,7 +115,7 @@ func (o *Desk) confirm(ctx context.Context, x incoming) (bool, error) {
 	if confirmed, repeated := o.replies.Get(id); repeated {
 		return confirmed, nil
 	}
-	confirmed, err := o.deps.Replied(ctx, x.from, x.text, o.outbox.LastSent(o.unitAt(x.from).String()))
+	confirmed, err := o.deps.Replied(ctx, o.listedAs(x.from), x.text, o.outbox.LastSent(o.unitAt(x.from).String()))
 	if err == nil && x.key != "" {
 		o.replies.Add(id, confirmed)
 	}

@@ -59,7 +59,7 @@ func (o *Desk) deliveryID(x incoming) fusion.ID {
 func (o *Desk) judge(x incoming, said reply.Meaning) (_ state.TextVerdict, mark string) {
 	leftOver := said.HasFigure
 	if o.deps.Counted != nil && o.mayBeKnown(x.from) {
-		mark, leftOver = o.deps.Counted(x.from, x.text)
+		mark, leftOver = o.deps.Counted(o.listedAs(x.from), x.text)
 	}
 	return state.VerdictOf(said, leftOver), notify.Label(mark)
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
 )
 
 // Handset is a radio or a handset, with the unit that has it.
@@ -68,6 +69,27 @@ func (s System) Number(unit fusion.Number) string {
 		defer s.book.mu.RUnlock()
 	}
 	return s.number(unit)
+}
+
+// NumbersOf returns all numbers of a unit, beginning with Number.
+func (s System) NumbersOf(unit fusion.Number) []string {
+	first, radios := s.Number(unit), []state.Radio(nil)
+	if first == "" {
+		return nil
+	} else if s.book != nil {
+		s.book.mu.RLock()
+		radios = s.book.people[unit].radios
+		s.book.mu.RUnlock()
+	}
+	list := []string{first}
+	for _, r := range radios {
+		system, number := r.Parts()
+		isHere := slices.ContainsFunc(s.names, func(name string) bool { return strings.EqualFold(name, system) })
+		if isHere && number != first && s.Unit(number) == unit {
+			list = append(list, number)
+		}
+	}
+	return list
 }
 
 // number needs the book's lock.

@@ -36,14 +36,31 @@ type Radio struct {
 	Stunned    bool          `json:"stunned,omitempty"`    // it has confirmed that it is stunned
 	StunOwed   bool          `json:"stun_owed,omitempty"`  // it is stunned as soon as it can be reached
 	Heard      state.Millis  `json:"heard,omitempty"`      // when it was last heard, to the minute
+	Place      *Place        `json:"place,omitempty"`      // where it was last, if it may be lost
 	Can        []Verb        `json:"can,omitempty"`        // call, check, locate, stun, revive: what works with it now
 }
+
+// Place is where a radio was, which says nothing about its owner.
+type Place struct {
+	Lat float64      `json:"lat"` // WGS 84
+	Lon float64      `json:"lon"` // WGS 84
+	At  state.Millis `json:"at"`  // when
+}
+
+// IsOn reports whether its system has said that it is on and in range.
+func (r Radio) IsOn() bool { return r.Registered != nil && *r.Registered }
+
+// IsOff reports whether its system has said that it has left.
+func (r Radio) IsOff() bool { return r.Registered != nil && !*r.Registered }
 
 // MayBeLost reports whether a stranger may have the radio.
 func (r Radio) MayBeLost() bool { return r.Stunned || r.StunOwed }
 
 func (r Radio) with(stun state.StunStage) Radio {
-	r.Stunned, r.StunOwed = stun == state.StunDone, stun == state.StunOwed
+	r.Stunned, r.StunOwed = stun == state.StunDone || stun == state.StunTold, stun == state.StunOwed
+	if !r.MayBeLost() {
+		r.Place = nil
+	}
 	return r
 }
 
@@ -128,7 +145,7 @@ func (f *Fleet) Of(unit fusion.Number) []Radio {
 		}
 		x.Heard = heard
 		// A place is stored as the owner's.
-		x.Can = slices.DeleteFunc(slices.Clone(can), func(v Verb) bool { return v == Locate && unit == 0 })
+		x.Can = slices.DeleteFunc(slices.Clone(can), func(v Verb) bool { return v == Locate && unit == 0 && !x.MayBeLost() })
 		best[x.key()] = x.Radio
 	}
 	return slices.SortedFunc(maps.Values(best), func(a, b Radio) int {
@@ -158,11 +175,11 @@ func (f *Fleet) Command(ctx context.Context, system, number string, verb Verb) e
 	if _, works := roll.abilities(); !works {
 		return fusion.E(fusion.CutOff, "gateway_down", "%s has just moved to another node", system)
 	}
-	if verb == Locate && roll.system.Owners.Unit(number) == 0 {
+	if verb == Locate && roll.system.Owners.Unit(number) == 0 && !roll.Of(number).MayBeLost() {
 		return fusion.E(fusion.Conflict, "radio_cannot", "a place is stored as the owner's, and this radio has none")
 	}
 	switch stage := roll.stuns.of(number); {
-	case verb == Stun && stage == state.NotStunned:
+	case verb == Stun && stage != state.StunDone:
 		roll.oweStun(number)
 	case verb == Revive && stage == state.StunOwed:
 		roll.stuns.set(number, state.NotStunned)

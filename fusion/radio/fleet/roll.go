@@ -68,14 +68,34 @@ func (r *Roll) Register(number string) {
 // Leave notes a radio that is switched off or out of range.
 func (r *Roll) Leave(number string) { r.note(number, func(x *Radio) { x.Registered = new(false) }) }
 
-// Stunned notes what a radio or its system says of a stun. One that is owed stays so until it is done.
-func (r *Roll) Stunned(number string, stunned bool) {
-	if r.Heard(number); stunned {
+// Obeyed notes that a radio has confirmed a stun, or a revive.
+func (r *Roll) Obeyed(number string, verb Verb) {
+	r.Heard(number)
+	if stage := r.stuns.of(number); verb == Stun && stage == state.NotStunned { // it was withdrawn meanwhile
+		r.stuns.set(number, state.StunTold)
+	} else if verb == Stun {
 		r.stuns.set(number, state.StunDone)
-	} else if r.stuns.of(number) == state.StunDone {
+	} else if stage != state.StunOwed {
 		r.stuns.set(number, state.NotStunned)
 	}
 }
+
+// Told notes what the system says of a radio. Only a dispatcher ends a dispatcher's stun, so that is owed anew.
+func (r *Roll) Told(number string, stunned bool) {
+	switch stage := r.stuns.of(number); {
+	case stunned && stage == state.NotStunned:
+		r.stuns.set(number, state.StunTold)
+	case stunned && stage == state.StunOwed:
+		r.stuns.set(number, state.StunDone)
+	case !stunned && stage == state.StunTold:
+		r.stuns.set(number, state.NotStunned)
+	case !stunned && stage == state.StunDone:
+		r.stuns.set(number, state.StunOwed)
+	}
+}
+
+// Found notes the place of a radio that may be lost.
+func (r *Roll) Found(number string, at Place) { r.note(number, func(x *Radio) { x.Place = &at }) }
 
 func (r *Roll) oweStun(number string) {
 	r.mu.Lock()
@@ -84,13 +104,13 @@ func (r *Roll) oweStun(number string) {
 	r.stuns.set(number, state.StunOwed)
 }
 
-// dueStuns lists the radios to which an owed stun is sent now. One that is switched on again gets it at once.
+// dueStuns lists the radios to which an owed stun is sent now.
 func (r *Roll) dueStuns(radios map[string]Radio) (numbers []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	tried := make(map[string]time.Time)
 	for _, x := range radios {
-		if isOff := x.Registered != nil && !*x.Registered; !x.StunOwed || isOff || !slices.Contains(r.can, Stun) {
+		if !x.StunOwed || x.IsOff() || !slices.Contains(r.can, Stun) {
 			continue
 		}
 		key := strings.TrimLeft(x.Number, "0")
@@ -121,10 +141,13 @@ func (r *Roll) note(number string, change func(*Radio)) {
 	key := strings.TrimLeft(number, "0")
 	x, _ := r.heard.Get(key)
 	x.Number, x.Heard = number, state.MillisOf(time.Now().Truncate(time.Minute))
+	wasOn := x.IsOn()
 	if x.Registered != nil { // it is back, though its system hasn't said so
 		x.Registered = new(true)
 	}
-	change(&x)
+	if change(&x); x.IsOn() && !wasOn {
+		delete(r.tried, key) // an owed stun goes at once
+	}
 	r.heard.Add(key, x)
 }
 
@@ -241,7 +264,7 @@ func (s *shown) update(now map[string]Radio) {
 		if !reflect.DeepEqual(x, s.radios[key]) {
 			s.fleet.radios.Set(key, x)
 		}
-		if x.Unit != 0 && x.Registered != nil && *x.Registered && !x.MayBeLost() {
+		if x.Unit != 0 && x.IsOn() && !x.MayBeLost() {
 			on[x.Unit] = true
 		}
 	}

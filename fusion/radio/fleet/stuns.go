@@ -75,7 +75,7 @@ func (s *stuns) set(number string, stage state.StunStage) {
 	radio, old := state.RadioIn(s.system, number), s.of(number)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	isOneTooMany := old == state.NotStunned && stage == state.StunDone && s.count >= maxStuns
+	isOneTooMany := old == state.NotStunned && stage == state.StunTold && s.count >= maxStuns
 	if old == stage || isOneTooMany || radio.Check() != nil {
 		return
 	}

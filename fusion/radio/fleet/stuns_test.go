@@ -37,7 +37,7 @@ func startNode(t *testing.T, record fleet.Record) *node {
 		if n.asked.Add(1); !n.on.Load() {
 			return errors.New("the radio is silent")
 		}
-		n.roll.Stunned(number, verb == fleet.Stun)
+		n.roll.Obeyed(number, verb)
 		return nil
 	}})
 	n.roll.Up([]fleet.Verb{fleet.Stun, fleet.Revive})
@@ -64,7 +64,7 @@ func TestAStunIsOwedAcrossARestartUntilTheRadioConfirms(t *testing.T) {
 			t.Fatalf("while it is off: %+v, asked %d times", x, second.asked.Load())
 		}
 		second.on.Store(true)
-		second.roll.Stunned("701", false)
+		second.roll.Told("701", false)
 		second.roll.Register("701")
 		time.Sleep(3 * time.Second)
 		second.stop()
@@ -90,6 +90,23 @@ func TestReviveWithdrawsAnOwedStunThoughTheRadioIsSilent(t *testing.T) {
 		_ = n.Command(t.Context(), "PDT", "701", fleet.Revive)
 		if time.Sleep(time.Hour); n.roll.Of("701").MayBeLost() || n.asked.Load() != 4 {
 			t.Errorf("%+v, asked %d times", n.roll.Of("701"), n.asked.Load())
+		}
+	})
+}
+
+func TestAStunIsSentAgainAsSoonAsItsRadioRegistersUnstunned(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		n := startNode(t, newRecord(t))
+		_ = n.Command(t.Context(), "PDT", "701", fleet.Stun)
+		n.on.Store(true)
+		for _, asked := range []int32{2, 3} { // it was off; it was reflashed
+			n.roll.Told("701", false)
+			if n.roll.Register("701"); !n.roll.Of("701").MayBeLost() {
+				t.Error("its system has ended a dispatcher's stun")
+			}
+			if time.Sleep(3 * time.Second); !n.roll.Of("701").Stunned || n.asked.Load() != asked {
+				t.Errorf("%+v, asked %d times", n.roll.Of("701"), n.asked.Load())
+			}
 		}
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/sdk"
@@ -77,7 +78,18 @@ func (s *system) loseNodes(ctx context.Context) error {
 
 // loseNode returns the seconds until a radio answers the desk's check again.
 func (s *system) loseNode(ctx context.Context, n *site.Node, fault func() error) (float64, error) {
-	harness.Sleep(ctx, 6*time.Second)
+	const pitch, talksFor, heardAgainAfter = 2, 16 * time.Second, 10 * time.Second
+	harness.Sleep(ctx, 4*time.Second)
+	var talking sync.WaitGroup
+	talking.Go(func() {
+		s.talkFor(ctx, "G"+talkgroupOf(1), radioOf(1), pitch, int(talksFor/(harness.BeepOn+harness.BeepOff)))
+	})
+	harness.Sleep(ctx, 2*time.Second)
+	defer func(lost time.Time) {
+		talking.Wait()
+		heard, _ := s.ear.Count(pitch, lost.Add(heardAgainAfter))
+		s.Check("a radio that talks on is heard again, without its node "+n.ID, "some beeps", fmt.Sprint(heard), heard > 0)
+	}(time.Now())
 	isAt := func(list []wire.GatewayState, here bool) bool {
 		return slices.ContainsFunc(list, func(g wire.GatewayState) bool { return g.Up && (g.Node == n.ID) == here })
 	}

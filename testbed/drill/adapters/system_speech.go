@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/voice/codec"
 	"github.com/guantong-net/guantong/testbed/drill/harness"
 	"github.com/guantong-net/guantong/testbed/peer"
 )
@@ -22,6 +22,10 @@ const beeps = 4
 
 // talk lets a radio beep on a route of the kit.
 func (s *system) talk(ctx context.Context, route, radio string, pitch int) {
+	s.talkFor(ctx, route, radio, pitch, beeps)
+}
+
+func (s *system) talkFor(ctx context.Context, route, radio string, pitch, beeps int) {
 	s.kit.Say("PTT", route, radio)
 	defer s.kit.Say("REL", route)
 	_ = harness.Paced(ctx, harness.Beeps(pitch, beeps, exampleRate), func(_ int, frame []int16) error { // fails only with ctx
@@ -109,7 +113,7 @@ func (s *system) joinCall(ctx context.Context, radio string) (wire.CallInfo, err
 func (s *system) callOut(ctx context.Context) error {
 	radio, group := radioOf(2), s.desk.Group
 	defer func() { s.desk.Group = group }()
-	if _, err := s.desk.Client.Place(ctx, wire.Placing{To: ownerOf(2), Floor: true}); err != nil {
+	if _, err := s.desk.Client.Place(ctx, wire.Placing{To: ownerOf(2)}); err != nil {
 		return err
 	}
 	call, err := s.joinCall(ctx, radio)
@@ -127,7 +131,7 @@ func (s *system) callOut(ctx context.Context) error {
 		}))
 }
 
-// callIn lets a radio call the duty room, which answers without a talk key.
+// callIn lets a radio call the duty room, which then talks by the key.
 func (s *system) callIn(ctx context.Context) error {
 	radio := radioOf(3)
 	s.kit.Say("CALL", radio)
@@ -141,12 +145,12 @@ func (s *system) callIn(ctx context.Context) error {
 	if err := s.desk.Client.CallDeed(ctx, call.ID, "pickup"); err != nil {
 		return err
 	}
-	if _, err := s.joinCall(ctx, radio); err != nil {
+	if call, err = s.joinCall(ctx, radio); err != nil {
 		return err
 	}
-	words := slices.Concat(harness.SilentFrames(25), harness.Beeps(deskPitch, beeps, codec.PCMRate), harness.SilentFrames(75))
-	err = errors.Join(harness.SpeakAt(ctx, s.desk.Desk, words),
-		s.checkTransmitted(ctx, "the desk's voice keys the calling radio's channel, and its silence unkeys", "I"+radio))
+	defer func(group fusion.Talk) { s.desk.Group = group }(s.desk.Group)
+	s.desk.Group = call.Talk
+	err = errors.Join(s.desk.Say(deskPitch)(ctx, beeps, false), s.checkTransmitted(ctx, "the calling radio hears the desk's key", "I"+radio))
 	began := time.Now()
 	s.talk(ctx, "I"+radio, radio, 4)
 	err = errors.Join(err, s.checkHeard(ctx, "the desk hears the calling radio", 4, began))

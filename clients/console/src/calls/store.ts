@@ -185,7 +185,6 @@ export const useCalls = defineStore('calls', () => {
   const nextIsReal = ref(false)
   async function place({ real, ...call }: Placing): Promise<CallInfo> {
     if (isRadio(call.digits)) {
-      if (!call.group) call.floor = true // a radio can't talk while it receives
       usePeople().load().catch(() => undefined) // without the address book, the call shows only the number
     }
     const isReal = mayDeclareReal.value && (real || nextIsReal.value || hasRealAlert(call.to))

@@ -14,7 +14,7 @@ export interface Self { unit: Num; connected: boolean }
 export function othersIn(s: TalkState, self: Self): number {
   const mayBeSeated = !!s.more_seats || s.seats.some((x) => x.unit === self.unit)
   const selfCounted = s.talker !== self.unit && self.connected && mayBeSeated
-  const otherTalkerHears = !!s.talker && s.talker !== self.unit && !s.deaf?.includes(s.name ?? '')
+  const otherTalkerHears = (!!s.talker || !!s.net) && s.talker !== self.unit && !s.deaf?.includes(s.name ?? '')
   return Math.max(0, s.hearing - Number(selfCounted) + Number(otherTalkerHears))
 }
 

@@ -34,6 +34,9 @@ const press = (verb: Verb) => (verb === 'call' ? run(call) : radios.command(prop
       <span v-if="radio.stun_owed" class="chip warn">{{ $t('radios.stun_owed') }}</span>
       <span class="dim">{{ radio.heard ? $t('radios.heard', { ago: ago(minute - radio.heard) }) : $t('radios.never_heard') }}</span>
     </div>
+    <p v-if="radio.place" class="dim" data-testid="radio-place">
+      {{ $t('radios.place', { at: stamp(radio.place.at), lat: radio.place.lat.toFixed(5), lon: radio.place.lon.toFixed(5) }) }}
+    </p>
     <div class="row">
       <button
         v-for="verb in radios.verbsOf(radio)" :key="verb" class="small" :data-testid="`radio-${verb}`"

@@ -3,7 +3,7 @@ export const zh = {
   radios: {
     title: '电台', one: '电台 {radio}', of: '{who}（电台 {radio}）',
     state: { registered: '在网', left: '已离网', unknown: '状态不明' }, stunned: '已遥晕', stun_owed: '待遥晕',
-    heard: '最近活动：{ago}', never_heard: '尚无活动',
+    heard: '最近活动：{ago}', never_heard: '尚无活动', place: '{at} 电台位于北纬 {lat}、东经 {lon}（不是使用人的位置）',
     verb: { call: '单呼', check: '在线检测', locate: '位置上拉', stun: '遥晕', revive: '复活' },
     waiting: '{verb}：正在等待电台应答…', failed: '{verb}未成功：{why}',
     done: { check: '电台已应答，在线', locate: '已收到电台的位置', stun: '电台已确认遥晕', revive: '电台已确认复活' },
@@ -34,6 +34,7 @@ export const en: typeof zh = {
     title: 'Radios', one: 'Radio {radio}', of: '{who} (radio {radio})',
     state: { registered: 'registered', left: 'has left', unknown: 'state unknown' }, stunned: 'stunned', stun_owed: 'stun pending',
     heard: 'last heard: {ago}', never_heard: 'not heard yet',
+    place: '{at}: the radio, not its owner, was at {lat} N, {lon} E',
     verb: { call: 'Private call', check: 'Check', locate: 'Locate', stun: 'Stun', revive: 'Revive' },
     waiting: '{verb}: waiting for the radio…', failed: '{verb} failed: {why}',
     done: {

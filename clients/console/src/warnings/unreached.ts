@@ -23,9 +23,12 @@ export function whoCalls(r: Recipient, notice: ID): string {
 
 const lastText = (r: Recipient): Attempt | undefined => r.attempts?.filter((a) => a.means === 'text' && a.outcome).pop()
 
-/** The obstacle, which for a text that has left without some essentials is not that it failed. */
-const obstacleOf = (r: Recipient): string =>
-  (r.unreachable === 'text_failed' && lastText(r)?.reason === 'sms_cut' ? 'text_cut' : r.unreachable ?? '')
+/** The obstacle, which isn't the gateway if a text has left without some essentials, or its radio is off. */
+function obstacleOf(r: Recipient): string {
+  const reason = lastText(r)?.reason
+  if (r.unreachable === 'text_failed' && reason === 'sms_cut') return 'text_cut'
+  return r.unreachable === 'gateway_down' && reason === 'out_of_reach' ? reason : r.unreachable ?? ''
+}
 
 /** What the SMS operator said about the last text, if that text is why the person isn't reached. */
 function operatorWords(r: Recipient): string | undefined {

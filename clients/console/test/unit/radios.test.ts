@@ -157,15 +157,15 @@ describe('a person’s card', () => {
     expect(sent).toHaveLength(1)
   })
 
-  it('calls the radio with a floor', async () => {
+  it('calls the radio', async () => {
     await open()
     await click('radio-call')
-    expect(sent).toEqual([{ path: '/calls', body: { digits: 'PDT:7012345', floor: true } }])
+    expect(sent).toEqual([{ path: '/calls', body: { digits: 'PDT:7012345' } }])
   })
 })
 
 describe('a private call', () => {
-  const toRadio = { digits: 'PDT:7012345', floor: true }
+  const toRadio = { digits: 'PDT:7012345' }
 
   it.each([
     [{ outside: true, from_name: '张三', digits: 'PDT:7012345' }, '张三（电台 PDT:7012345）'],
@@ -288,7 +288,7 @@ describe('the address book', () => {
     await mount(UnownedRadios)
     await click('unowned-open')
     await click('radio-call')
-    expect(sent).toEqual([{ path: '/calls', body: { digits: 'PDT:7099999', floor: true } }])
+    expect(sent).toEqual([{ path: '/calls', body: { digits: 'PDT:7099999' } }])
     expect(document.querySelector('[role=dialog]')).toBeNull()
   })
 
