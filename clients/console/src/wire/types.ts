@@ -3007,6 +3007,13 @@ export interface PictureRequest {
 /** state.PictureState */
 export type PictureState = 'asked' | 'sent' | 'refused'
 
+/** fleet.Place */
+export interface Place {
+  lat: number
+  lon: number
+  at: number
+}
+
 /** state.PlaceAnswers */
 export interface PlaceAnswers {
   division: string
@@ -3386,6 +3393,7 @@ export interface Radio {
   stunned?: boolean
   stun_owed?: boolean
   heard?: number
+  place?: Place
   can?: Verb[]
 }
 
