@@ -31,6 +31,7 @@ type leg struct {
 	media     *media // nil until there is a media session
 	seat      talk.Seat
 	muted     atomic.Bool  // full duplex: the client has turned the microphone off here
+	openedAs  atomic.Int64 // full duplex: Participant.openings when its microphone was last turned on
 	talkUntil atomic.Int64 // Unix ns until which speech goes to the seat; forever while it has the floor
 
 	mu       sync.Mutex

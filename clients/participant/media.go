@@ -60,31 +60,29 @@ func (m *media) close() {
 }
 
 // Packet implements webrtc.Events. It sends a packet of the microphone to the conversations in which the client
-// has the floor. It runs for every packet, so it neither locks nor allocates.
+// has the floor, or else to one call or conference. It runs for every packet, so it neither locks nor allocates.
 func (m *media) Packet(packet *voice.Packet) {
 	if m.closed.Load() {
 		return
 	}
 	m.uplink.add(packet)
-	at, legs := packet.Arrived.UnixNano(), *m.p.legList.Load()
-	pressed, pushed := false, false
-	for _, l := range legs {
-		if !l.duplex && l.talkUntil.Load() > at { // the client has the floor there
-			pressed = true
-			break
-		}
-	}
-	for _, l := range legs {
-		isConference := l.duplex && l.talk.Group != 0 // a call is full duplex too, but has no group
-		if pressed && isConference {
-			continue // speech for a talk group isn't meant for the conference
-		}
-		if l.talkUntil.Load() > at {
+	at, pressed := packet.Arrived.UnixNano(), false
+	var line *leg
+	for _, l := range *m.p.legList.Load() {
+		switch {
+		case l.talkUntil.Load() <= at:
+		case !l.duplex: // the client has the floor there
 			l.seat.Push(packet)
-			pushed = true
+			pressed = true
+		case line == nil || l.openedAs.Load() > line.openedAs.Load():
+			line = l
 		}
 	}
-	if !pushed {
+	switch {
+	case pressed: // speech for a talk group isn't meant for a call or a conference
+	case line != nil:
+		line.seat.Push(packet)
+	default:
 		m.p.deps.Stray() // counts a packet that goes nowhere
 	}
 }

@@ -52,7 +52,8 @@ type Participant struct {
 	changeMu sync.Mutex // serialises joins, leaves and media changes
 	keyMu    sync.Mutex // makes presses and releases wait while a seat is replaced
 
-	endOnce sync.Once
+	endOnce  sync.Once
+	openings atomic.Int64 // counts how often the microphone was turned on for a full-duplex conversation
 
 	mu      sync.Mutex
 	legs    map[fusion.Talk]*leg
@@ -102,7 +103,9 @@ func (p *Participant) Join(ctx context.Context, t fusion.Talk, opt talk.JoinOpti
 	if old != nil {
 		p.drop(old)
 	}
-	return true, p.takeSeat(ctx, &leg{talk: t, duplex: duplex}, opt)
+	l := &leg{talk: t, duplex: duplex}
+	l.openedAs.Store(p.openings.Add(1))
+	return true, p.takeSeat(ctx, l, opt)
 }
 
 // takeSeat joins the conversation and adds the leg to the list. p.changeMu is held.
@@ -212,6 +215,7 @@ func (p *Participant) rejoin(old *leg, opt talk.JoinOptions) {
 	defer p.keyMu.Unlock()
 	fresh := &leg{talk: old.talk, duplex: old.duplex}
 	fresh.muted.Store(old.muted.Load())
+	fresh.openedAs.Store(old.openedAs.Load())
 	if err := p.takeSeat(context.Background(), fresh, opt); err != nil {
 		p.expel(old, err)
 		return
@@ -223,7 +227,8 @@ func (p *Participant) rejoin(old *leg, opt talk.JoinOptions) {
 	p.drop(old)
 }
 
-// Mic turns the microphone on or off for a full-duplex conversation. It is on at first.
+// Mic turns the microphone on or off for a full-duplex conversation. It is on at first. Of several such
+// conversations, only the one where it was turned on last gets the speech.
 func (p *Participant) Mic(t fusion.Talk, on bool) error {
 	p.changeMu.Lock()
 	defer p.changeMu.Unlock()
@@ -234,6 +239,7 @@ func (p *Participant) Mic(t fusion.Talk, on bool) error {
 	l.muted.Store(!on)
 	l.talkUntil.Store(0)
 	if on {
+		l.openedAs.Store(p.openings.Add(1))
 		l.talkUntil.Store(forever) // speech goes to the seat without a time limit
 	}
 	return nil

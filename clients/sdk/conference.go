@@ -29,7 +29,8 @@ func (c *Client) Act(ctx context.Context, conference, id fusion.ID, d wire.Confe
 	return post[state.Conference](ctx, c, "/conferences/"+conference.String()+"/acts", id, d)
 }
 
-// Mic turns the microphone on or off for a full-duplex conversation. It is on at first.
+// Mic turns the microphone on or off for a full-duplex conversation. It is on at first. Of several such
+// conversations, only the one where it was turned on last gets the speech.
 func (s *Session) Mic(ctx context.Context, t fusion.Talk, on bool) error {
 	return s.roundTrip(ctx, map[string]any{"t": "mic", "talk": t, "on": on}, nil)
 }
