@@ -290,8 +290,11 @@ type CallInfo struct {
 	Since  state.Millis  `json:"since"`
 	Cause  string        `json:"cause,omitempty"` // why it ended
 	Owner  fusion.Number `json:"owner,omitempty"` // the person whose mobile the system has dialled
-	// Away says why the party at another site doesn't hear now, one of: holding, silent.
+	// Away says why the other party doesn't hear now, one of: holding, silent.
 	Away string `json:"away,omitempty"`
+
+	Answered state.Millis `json:"answered,omitempty"` // when it was answered; a hold doesn't change that
+	Trunk    string       `json:"trunk,omitempty"`    // the trunk by which it came in
 
 	Video *CallVideo `json:"video,omitempty"` // missing if neither end has asked for video
 

@@ -64,7 +64,8 @@ func (s *telephony) openTelephone(context.Context) (err error) {
 	s.sip, err = telephone.New(c, telephone.Deps{
 		Colleagues: s.people.directory.Colleagues, Accounts: s.people.directory, Incoming: s.switchboard,
 		Events: s.switchboard, Log: s.log, Video: s.pictures.video, VideoChanged: s.switchboard.VideoChanged,
-		Told: s.telephones.Registered, Refused: s.telephones.Refused, Elsewhere: s.telephones.Elsewhere,
+		SetAway: s.switchboard.SetAway,
+		Told:    s.telephones.Registered, Refused: s.telephones.Refused, Elsewhere: s.telephones.Elsewhere,
 		Resolve: resolveHost, Say: s.sayAtTelephone, Help: s.help.gate.Hear,
 		Emergency: func(dialled string) bool { return s.equipment.present().Emergencies().Emergency(dialled) != "" },
 	})

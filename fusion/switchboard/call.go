@@ -49,7 +49,7 @@ type Call struct {
 
 	Emergency string `json:",omitempty"` // the emergency number that was dialled, also if this site answers it
 
-	Away Away `json:",omitempty"` // why the other site's party doesn't hear now
+	Away Away `json:",omitempty"` // why the other party doesn't hear now
 
 	Video Video `json:",omitzero"`
 
@@ -70,7 +70,7 @@ func (c Call) record(now time.Time) state.CallRecord {
 		Result: c.result(), Exercise: c.Exercise,
 		// These calls don't count as returning a missed call: in a call into a group, such as a roll-call,
 		// nobody asks why the person had called. A call that broke off may have ended before that question.
-		NoCallBack: c.Group != 0 || c.brokeOff() || c.Cause == NodeLost,
+		NoCallBack: c.Group != 0 || c.brokeOff() || c.Cause == NodeLost || c.Cause == Failed,
 	}
 	if r.FromName == "" {
 		r.FromName = c.From.Digits
@@ -90,6 +90,8 @@ func (c Call) result() string {
 	switch {
 	case c.brokeOff() && !callerIsDispatcher:
 		return "missed"
+	case !c.Answered.IsZero() && c.Cause == Failed && c.By != "system": // the system would call again
+		return "failed"
 	case !c.Answered.IsZero():
 		return "answered"
 	case c.turnedAway():
@@ -105,10 +107,10 @@ func (c Call) result() string {
 }
 
 // brokeOff reports whether a call is ending before its caller may have finished: on hold, without its console, or with
-// its node or link. It needs the status that the call had before it ended.
+// its node, link or far end. It needs the status that the call had before it ended.
 func (c Call) brokeOff() bool {
 	forDispatchers := c.From.Trunk != "" || c.Position != 0
-	lost := c.Status == StatusAnswered && (c.Cause == NodeLost || c.Cause == NoWay) && forDispatchers
+	lost := c.Status == StatusAnswered && (c.Cause == NodeLost || c.Cause == NoWay || c.Cause == Failed) && forDispatchers
 	return c.Status == StatusHeld || c.consoleGone || lost
 }
 

@@ -19,16 +19,16 @@ type Ties interface {
 // ErrNoWay refuses a call to a site that no live link reaches.
 var ErrNoWay = fusion.E(fusion.CutOff, "no_live_way", "no link carries speech to that site now; leave a message")
 
-// Away is why nobody hears at the other end of an answered tie line. It is empty while somebody does.
+// Away is why nobody hears at the other end of an answered line. It is empty while somebody does.
 type Away string
 
 // The reasons.
 const (
 	AwayHolding Away = "holding" // the other site holds or transfers the call
-	AwaySilent  Away = "silent"  // nothing comes from the other site
+	AwaySilent  Away = "silent"  // nothing comes from the other end
 )
 
-// SetAway is what a tie line says of its other end.
+// SetAway is what a line says of its other end.
 func (s *Switchboard) SetAway(line Line, why Away) {
 	s.locked(func() {
 		if p := s.lines[line]; p != nil {

@@ -8,7 +8,7 @@ type VideoState string
 // The states of a call's video.
 const (
 	NoVideo       VideoState = ""         // neither end has asked for video
-	VideoOffered  VideoState = "offered"  // we have asked for it, and have no answer yet
+	VideoOffered  VideoState = "offered"  // one end has asked for it, and has no answer yet
 	VideoWaiting  VideoState = "waiting"  // it is agreed, but no picture comes that can be shown
 	VideoOn       VideoState = "on"       // the far end's pictures come
 	VideoRefused  VideoState = "refused"  // the far end has no H.264, or wants no video
@@ -82,6 +82,15 @@ func (c *liveCall) allowsVideo() bool {
 	return !twoLines && c.robot == nil && c.voicemail == nil && c.emergency == nil
 }
 
+// pictureName names the far end's picture. An outside number says little without its trunk.
+func (s *Switchboard) pictureName(p *party) string {
+	name := s.callOptions(p).Name
+	if trunk := p.line.Caller().Trunk; trunk != "" {
+		return name + " · " + trunk
+	}
+	return name
+}
+
 // planVideo tells a call's line what to do about video, and notes what the line reports.
 func (s *Switchboard) planVideo(c *liveCall) {
 	far, reported := s.farLine(c), Video{}
@@ -94,7 +103,7 @@ func (s *Switchboard) planVideo(c *liveCall) {
 			line.PlanVideo(VideoPlan{})
 			continue
 		}
-		plan := VideoPlan{Allowed: true, Live: c.isTaken(), Name: s.callOptions(p).Name, Show: c.Video.Shown,
+		plan := VideoPlan{Allowed: true, Live: c.isTaken(), Name: s.pictureName(p), Show: c.Video.Shown,
 			Held: c.Status == StatusHeld}
 		if c.Status == StatusInGroup {
 			plan.Group = c.Group

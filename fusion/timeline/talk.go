@@ -170,7 +170,7 @@ func (p *reading) calls() error {
 		}
 		// A call that a dispatcher placed names their own position. One that the duty phone took names that telephone.
 		x.Incoming = c.Position != 0 && (c.To == c.Position || !p.wasPlacedAtConsole(c))
-		if c.Result == "missed" && c.Answered != 0 { // the log calls it missed, so that somebody calls back
+		if (c.Result == "missed" || c.Result == "failed") && c.Answered != 0 { // missed, if somebody should call back
 			x.What = brokeOff
 		}
 		if x.To, x.Groups = p.recipients(cmp.Or(c.To, c.Position)); c.ToDigits != "" {

@@ -54,6 +54,7 @@ type call struct {
 
 	speech speech
 	video  callVideo
+	quiet  quietWatch
 
 	mu               sync.Mutex
 	state            callState

@@ -354,6 +354,7 @@ func (c *call) tick(now time.Time) {
 	}
 	refresh, expired := c.timer.due(now)
 	playing, params := c.player != nil, c.params
+	converses := c.seat != nil && c.fullDuplex && !c.held && c.standing == nil
 	c.mu.Unlock()
 	if expired {
 		c.server.counters.CallsSilent.Add(1)
@@ -364,6 +365,7 @@ func (c *call) tick(now time.Time) {
 		c.server.background.Go(c.refresh)
 	}
 	c.media.loosen(now) // accept another port from a quiet peer: a NAT may have changed it
+	c.watchQuiet(now, converses)
 	nowNs := c.media.at(now)
 	if c.silentFor() > c.server.cfg.Timers.PeerSilence {
 		c.server.background.Go(c.ping)
@@ -398,9 +400,8 @@ func (c *call) ping() {
 	defer cancel()
 	res, err := c.server.ask(ctx, d, func() *sip.Request { return c.server.inDialog(d, sip.OPTIONS, nextCSeq) })
 	switch {
-	case err == nil && res.StatusCode != 481 && res.StatusCode != 408:
-		c.missedPings.Store(0)
-		c.lastSIP.Store(c.media.at(c.server.now()))
+	case err == nil && hasDialog(res):
+		c.noteAlive()
 	case err == nil || c.missedPings.Add(1) >= 2:
 		c.server.counters.CallsSilent.Add(1)
 		c.server.deps.Log.Info("telephone: call cleared, the peer is gone", "call", c.id, "addr", c.caller.Addr)

@@ -129,6 +129,8 @@ type Deps struct {
 	// VideoChanged is Switchboard.VideoChanged.
 	Video        *video.Switch
 	VideoChanged func(switchboard.Line)
+	// SetAway is Switchboard.SetAway. It may be nil.
+	SetAway func(switchboard.Line, switchboard.Away)
 
 	// Emergency reports whether dialled text leads to an emergency number. Such calls may use the capacity
 	// that is kept free. It may be nil.

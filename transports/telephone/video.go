@@ -52,6 +52,9 @@ func (c *call) Video() switchboard.Video {
 	v := &c.video
 	v.mu.Lock()
 	defer v.mu.Unlock()
+	if v.state == switchboard.NoVideo && v.early != nil && c.server.deps.Video != nil {
+		return switchboard.Video{State: switchboard.VideoOffered}
+	}
 	if !v.state.Agreed() {
 		return switchboard.Video{State: v.state}
 	}
