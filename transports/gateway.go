@@ -32,6 +32,7 @@ type GatewayState struct {
 	Device string    // maker, model and version as the device reports them, made printable
 	Port   string    // where it is connected: "/dev/ttyUSB0", "udp 10.0.0.7:62031"
 	Up     bool      // it works
+	Idle   bool      // it is up, and waits for a device that connects only when it is used, such as a drone
 	Since  time.Time // when it went up or down; zero: when the server started
 	Signal string    // in the device's own terms: "-97 dBm", "beam 4: 44 dBHz"
 	Bars   int       // Signal from 0 to 5; -1: not known
@@ -87,6 +88,12 @@ const (
 	FaultRestarted   = "restarted"    // an adapter's program has lately ended or hung
 	FaultMisbehaves  = "misbehaves"   // it has lately broken the protocol
 	FaultNotSent     = "not_sent"     // its last packet or text didn't leave
+
+	FaultNoKeyFrame      = "no_key_frame"     // a camera sends no picture that decoding can begin with
+	FaultOtherCodec      = "other_codec"      // it announces one codec and sends another
+	FaultBadCodec        = "bad_codec"        // it sends a codec that can't be shown
+	FaultOnlySound       = "only_sound"       // it sends sound, but no pictures
+	FaultPicturesStopped = "pictures_stopped" // its pictures have stopped, and its sound goes on
 
 	FaultMisconfigured = "misconfigured" // the device and its settings don't fit each other
 )

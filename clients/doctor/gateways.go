@@ -6,6 +6,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion/duty/problem"
+	"github.com/guantong-net/guantong/fusion/video"
 )
 
 var (
@@ -57,9 +58,19 @@ var faults = map[string]struct{ what, do problem.Phrase }{
 		say("按下述原因修改配置或设备的设置。", "Change the configuration or the device, as the reason says.")},
 	"overloaded": {say("超出容量", "is overloaded"),
 		say("减少业务量，或增加容量。", "Give it less to carry, or more room.")},
-	"no_pictures": {say("没有可用画面", "sends no usable video"),
-		say("修改摄像头的编码设置。", "Change the camera's encoding.")},
-	"no_stream": {say("收不到视频数据", "gets nothing from a camera"),
+	"no_pictures": {say("的画面无法解析", "sends video that can't be read"),
+		say("把编码设为 H.264，单帧不超过 4 MiB。", "Set it to H.264, with pictures of at most 4 MiB.")},
+	"no_key_frame": {say("没有关键帧", "sends no key frame"),
+		say("把关键帧间隔设为 2 秒。", "Set its key frame interval to 2 s.")},
+	"other_codec": {say("的编码与声明不符", "announces one codec and sends another"),
+		say("把编码设为 H.264，并重启设备。", "Set it to H.264, and restart it.")},
+	"bad_codec": {say("的编码不支持", "sends a codec that can't be shown"),
+		say("把编码设为 H.264。", "Set it to H.264.")},
+	"only_sound": {say("只有声音，没有画面", "sends only sound"),
+		say("在设备上打开视频。", "Switch its video on.")},
+	"pictures_stopped": {say("的画面已中断，声音还在", "has stopped its pictures, and still sends sound"),
+		say("检查摄像头，以及它到编码器的连线。", "Check its camera, and the cable to the encoder.")},
+	"no_stream": {say("收不到画面", "sends nothing"),
 		say("检查摄像头和网络，再打开画面看一次。", "Check the camera and its network, then watch it again.")},
 	"no_idr": {say("的画面可以录像，但浏览器不能播放", "sends video that is recorded, but that browsers can't show"),
 		say("在编码器上关闭帧内刷新和开放 GOP。", "Turn intra refresh and open GOP off at the encoder.")},
@@ -80,6 +91,7 @@ func Gateways(gateways []wire.GatewayState, kinds wire.Kinds) (list []problem.Pr
 	for _, g := range gateways {
 		switch {
 		case g.Up && g.Fault == "", g.Fault == "node_gone": // a dead node has a line of its own
+		case IsCamera(g.Kind) && video.FlawNamed(g.Fault) != video.NoFlaw: // Cameras names it
 		case g.Kind == "speech":
 			list = append(list, MissingProgram(g.Node, "espeak-ng",
 				say("电话和通话组里不能播报预警内容。", "Warnings aren't read out in calls and groups.")))
@@ -94,7 +106,11 @@ func Gateways(gateways []wire.GatewayState, kinds wire.Kinds) (list []problem.Pr
 				f.do = say("联系或停用那台 TAK 设备。", "The audit names the device.")
 			}
 			loss, urgent := lossOf(g.Kind, kinds)
-			p := gatewayDown.Of(g.Name, f.what, loss, f.do, g.Why).At(g.Node)
+			var reason any = g.Why
+			if IsCamera(g.Kind) { // these are our own English words, which the page Health translates
+				reason = say("", "{0}").With(g.Why)
+			}
+			p := gatewayDown.Of(g.Name, f.what, loss, f.do, reason).At(g.Node)
 			if !g.Up { // otherwise Since is when it came up
 				p = p.From(timeOf(g.Since))
 			}

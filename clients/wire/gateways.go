@@ -14,13 +14,13 @@ type GatewayState struct {
 	Device string       `json:"device,omitempty"`
 	Port   string       `json:"port,omitempty"`
 	Up     bool         `json:"up"`               // it works
+	Idle   bool         `json:"idle,omitempty"`   // it waits for a device that isn't in use, such as a drone
 	Since  state.Millis `json:"since,omitempty"`  // when it went up or down
 	Signal string       `json:"signal,omitempty"` // as the device reports it
 	Bars   int          `json:"bars"`             // signal strength, 0 to 5; -1: unknown
 	// Fault is unplugged, no_answer, refused, no_card, no_signal, transmitter (it can't transmit), stuck (a carrier
 	// blocks a channel), doubled (another device claims the same identity), wrong_device, misconfigured, overloaded,
-	// no_stream (nothing comes from a camera), no_pictures (what comes can't be shown), no_idr (browsers can't show
-	// it), b_frames, missed_call, no_credit, low_credit, no_balance (the balance isn't known), no_replies
+	// a video source's fault, missed_call, no_credit, low_credit, no_balance (the balance isn't known), no_replies
 	// (they can't be fetched), no_results (its listener is down), unchecked (its refusals can't be told from success),
 	// restarted (an adapter's program has lately ended or hung), misbehaves (it has lately broken the protocol) or
 	// not_sent (its last packet or text didn't leave). A service that wants no requests for a while has paused.

@@ -20,8 +20,9 @@ type VideoSource struct {
 	Numbers []string `json:"numbers,omitempty"`
 	Folder  string   `json:"folder,omitempty"` // path in its gateway's tree, separated by '/'
 	Online  bool     `json:"online"`           // it is connected, and can be asked for pictures
-	// Fault is no_stream (nothing comes), no_pictures (what comes can't be shown), no_idr (it is recorded, but
-	// browsers can't show it) or b_frames (it stutters).
+	// Fault is no_stream (nothing comes), only_sound, pictures_stopped (the sound goes on), no_pictures (what comes
+	// can't be read), bad_codec, other_codec (not the announced one), no_key_frame, no_idr (it is recorded, but
+	// browsers can't show it) or b_frames (it stutters). An offline source keeps it for five minutes.
 	Fault  string   `json:"fault,omitempty"`
 	Powers []string `json:"powers,omitempty"` // each is one of: steers, records, speaks, sounds, plays
 	// SteeredBy is the user who is steering it. Nobody else can for some seconds.

@@ -174,7 +174,7 @@ func (g *Gateways) State(gw transports.Gateway) wire.GatewayState {
 	st := gw.State()
 	out := wire.GatewayState{
 		Name: gw.Name(), Node: g.self, Kind: st.Kind, Device: st.Device, Port: st.Port, Up: st.Up, Since: state.MillisOf(st.Since), Signal: st.Signal, Bars: st.Bars,
-		Fault: st.Fault, Why: st.Why, Channels: []wire.GatewayChannel{}, Facts: []wire.GatewayFact{}, Bad: st.Bad,
+		Idle: st.Idle, Fault: st.Fault, Why: st.Why, Channels: []wire.GatewayChannel{}, Facts: []wire.GatewayFact{}, Bad: st.Bad,
 	}
 	out.Texts = g.SendsTexts != nil && g.SendsTexts(gw.Name())
 	for _, f := range st.Facts {

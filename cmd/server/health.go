@@ -51,7 +51,7 @@ func (s *server) openHealth(context.Context) error {
 		HasConsole: s.people.hasConsole, Warnings: s.warnings.sender}
 	h.security = &health.Security{Node: n, API: consoleAPI}
 	h.checkups = s.newCheckups(n)
-	checks := &health.Checks{Node: n, Certificate: s.cert, Gateways: s.equipment.gateways,
+	checks := &health.Checks{Node: n, Certificate: s.cert, Gateways: s.equipment.gateways, Video: s.pictures.video,
 		Warnings: s.warnings.sender, HasFFmpeg: s.equipment.aacDecoder != nil}
 	h.problems = health.NewProblems(health.ProblemsDeps{
 		Node: n, Status: h.status.Own, Nodes: s.nodes.overview, Sites: s.links.sites, Gateways: s.equipment.gateways,
@@ -100,6 +100,7 @@ func (s *server) problemChecks(checks *health.Checks) []problem.Check {
 		s.apps.problems,
 		s.health.checkups.Usage.Problems,
 		checks.Rosters,
+		checks.Cameras,
 		s.health.readiness.Problems,
 		s.equipment.reloadProblems,
 		s.health.security.Problems,

@@ -109,7 +109,7 @@ func callInfo(c switchboard.Call) wire.CallInfo {
 		Position: c.Position, Group: c.Group, By: c.By, ByUnit: c.ByUnit, Talk: c.Talk, Floor: c.Floor,
 		Since: state.Millis(c.Since.UnixMilli()),
 		Cause: string(c.Cause), Exercise: c.Exercise, Owner: c.Owner, Away: string(c.Away),
-		Video: callVideo(c.Video),
+		Video: callVideo(c.Video), Answered: state.MillisOf(c.Answered), Trunk: c.From.Trunk,
 	}
 }
 

@@ -1,6 +1,9 @@
 package video
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Flaw says why a source's pictures can't be shown, or not well. One rule finds it for all sources: see DESIGN.md.
 type Flaw uint8
@@ -12,24 +15,27 @@ const (
 	NoIDR           // it has only recovery points, at which recordings and players begin, but no browser
 	NoStart         // pictures come, but none that decoding can begin with
 	OtherCodec      // it announces H.264 and sends H.265, or the reverse
+	BadCodec        // it sends a codec that no viewer could show, such as MPEG-2
 	Unreadable      // something comes, but no pictures
+	OnlySound       // sound comes, and no picture ever did
+	Stopped         // the pictures have stopped, and the sound goes on
 	NothingComes
 )
 
+var flawNames = [...]string{BFrames: "b_frames", NoIDR: "no_idr", NoStart: "no_key_frame", OtherCodec: "other_codec",
+	BadCodec: "bad_codec", Unreadable: "no_pictures", OnlySound: "only_sound", Stopped: "pictures_stopped",
+	NothingComes: "no_stream"}
+
 // String returns the name of the fault, as gateways and clients know it.
 func (f Flaw) String() string {
-	switch f {
-	case NoFlaw:
-		return ""
-	case BFrames:
-		return "b_frames"
-	case NoIDR:
-		return "no_idr"
-	case NothingComes:
-		return "no_stream"
+	if int(f) >= len(flawNames) { // from a newer site
+		f = Unreadable
 	}
-	return "no_pictures"
+	return flawNames[f]
 }
+
+// FlawNamed returns the flaw with a fault's name, or NoFlaw if the fault is of another kind.
+func FlawNamed(fault string) Flaw { return Flaw(max(0, slices.Index(flawNames[:], fault))) }
 
 // Fatal reports whether nothing at all can be shown or recorded.
 func (f Flaw) Fatal() bool { return f > NoIDR }
@@ -39,6 +45,8 @@ const (
 	PictureTimeout = 8 * time.Second
 	// KeyFrameTimeout is how long it may owe a key frame.
 	KeyFrameTimeout = 20 * time.Second
+	// A device is asked for a key frame early enough to answer within KeyFrameTimeout, even if a request is lost.
+	probeAfter, probeEvery = 15 * time.Second, 2 * time.Second
 
 	// A layer has B-frames if its time goes back flawSigns times within flawWindow pictures. One sign may be a
 	// clock that is set.
@@ -52,6 +60,8 @@ type health struct {
 
 	dueSince  time.Time // since when pictures should come; zero: none should
 	arrivedAt time.Time // when anything last came
+	soundAt   time.Time
+	pieceAt   time.Time // when something last came that should be part of a picture
 	pictureAt time.Time
 	startAt   time.Time // when the last key frame or recovery point came
 	idrAt     time.Time // when the last real key frame came
@@ -85,8 +95,19 @@ func (s *Source) Arrived(announced Codec, head []byte) {
 	s.health.arrive(announced, head, now)
 }
 
+// SoundArrived tells the source that its sender has sent sound, whether or not that can be decoded.
+func (s *Source) SoundArrived() {
+	now := s.now()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.health.arrivedAt, s.health.soundAt = now, now
+}
+
 func (h *health) arrive(announced Codec, head []byte, now time.Time) {
 	h.arrivedAt = now
+	if head != nil {
+		h.pieceAt = now
+	}
 	if hasOtherCodec(announced, head) {
 		h.foreign++
 	}
@@ -124,9 +145,15 @@ func (h *health) proven() bool { return !h.dueSince.IsZero() && !h.startAt.Befor
 func (h *health) verdict(now time.Time) Flaw {
 	overdue := func(owed time.Time) bool { return !owed.IsZero() && now.Sub(owed) > KeyFrameTimeout }
 	noPictures := now.Sub(h.pictureAt) > PictureTimeout && now.Sub(h.dueSince) > PictureTimeout
+	lately := func(at time.Time) bool { return now.Sub(at) <= PictureTimeout/2 }
+	onlySound := noPictures && lately(h.soundAt) && !lately(h.pieceAt)
 	switch {
-	case noPictures && now.Sub(h.arrivedAt) > PictureTimeout/2:
+	case noPictures && !lately(h.arrivedAt):
 		return NothingComes
+	case onlySound && h.pictureAt.Before(h.dueSince):
+		return OnlySound
+	case onlySound:
+		return Stopped
 	case (noPictures || overdue(h.startOwed)) && h.foreign >= flawSigns:
 		return OtherCodec
 	case noPictures:
@@ -172,21 +199,26 @@ func (s *Source) judge(now time.Time) {
 	if h.dueSince.IsZero() {
 		h.dueSince, h.startOwed, h.idrOwed = now, now, now
 	}
-	if _, timed := s.origin.(Timed); timed {
-		h.needKeyFrame(now) // it can't be asked, so a viewer who comes now depends on its next one
-	} else if s.shouldProbe(now) {
+	_, timed := s.origin.(Timed)
+	kind := s.info.Kind // browsers and field terminals always answer a request, and may be on slow links
+	isDevice := s.alwaysOn || kind == Fixed || kind == Mobile || kind == Body || kind == Drone
+	if timed || isDevice {
+		h.needKeyFrame(now) // a viewer who comes now may depend on its next one
+	}
+	if isDevice && !timed && s.shouldProbe(now) {
 		s.requestKeyFrame(0, now) // find out whether a new viewer could begin
 	}
 	s.setFlaw(h.verdict(now), now)
 }
 
-// shouldProbe reports whether to ask a device for a key frame. Browsers and field terminals always answer, and may be
-// on slow links.
+// shouldProbe reports whether to ask a device for a key frame.
 func (s *Source) shouldProbe(now time.Time) bool {
-	kind := s.info.Kind
-	isDevice := s.alwaysOn || kind == Fixed || kind == Mobile || kind == Body || kind == Drone
-	return isDevice && now.Sub(s.health.idrAt) > KeyFrameTimeout && now.Sub(s.health.dueSince) > PictureTimeout &&
-		now.Sub(s.layers[0].keyRequestedAt) > PictureTimeout
+	h, every := &s.health, probeEvery
+	if h.flaw >= NoIDR {
+		every = PictureTimeout
+	}
+	return now.Sub(h.idrAt) > probeAfter && now.Sub(h.dueSince) > PictureTimeout &&
+		now.Sub(s.layers[0].keyRequestedAt) > every
 }
 
 func (s *Source) setFlaw(f Flaw, now time.Time) {

@@ -1,6 +1,7 @@
 package video
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -90,7 +91,7 @@ func (s *Source) Info() Info {
 	info := s.info
 	info.SteeredBy = s.holder()
 	if s.isJudged() {
-		info.Flaw = s.health.flaw
+		info.Flaw = cmp.Or(s.health.flaw, s.videoSwitch.endings.flawOf(s.id))
 	}
 	return info
 }
@@ -112,6 +113,7 @@ func (s *Source) Change(info Info) {
 			s.dropKept()
 		}
 		s.endAllViews("offline")
+		s.keepFault()
 		s.health = health{}
 	}
 	s.unlock()
@@ -175,6 +177,7 @@ func (s *Source) RemoveFor(reason string) {
 	s.videoSwitch.forget(s)
 	s.mu.Lock()
 	s.removed = true
+	s.keepFault()
 	s.endAllViews(reason)
 	s.stopOrigin()
 	s.unlock()

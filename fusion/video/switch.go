@@ -30,6 +30,8 @@ type Switch struct {
 	deps  Deps
 	stats counters
 
+	endings endings
+
 	mu       sync.Mutex
 	sources  map[fusion.ID]*Source
 	watchers jobs.Watchers[func()]
@@ -55,7 +57,8 @@ func New(deps Deps) *Switch {
 	if deps.Now == nil {
 		deps.Now = time.Now
 	}
-	return &Switch{deps: deps, sources: make(map[fusion.ID]*Source), added: make(chan struct{}, 1)}
+	return &Switch{deps: deps, sources: make(map[fusion.ID]*Source), added: make(chan struct{}, 1),
+		endings: endings{byID: make(map[fusion.ID]ending)}}
 }
 
 // Beat is how often Run calls Tick.
@@ -81,6 +84,7 @@ func (sw *Switch) Tick() {
 	for _, s := range sw.all() {
 		s.tick(now)
 	}
+	sw.expireEndings(now)
 }
 
 func (sw *Switch) all() []*Source {

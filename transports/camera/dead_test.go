@@ -16,12 +16,12 @@ var deadPaths = []struct {
 }{
 	{"silence", transports.FaultNoStream, "nothing comes", func(*testing.T, sender, int, int) {}},
 	{"noise", transports.FaultNoPictures, "what it sends cannot be read", func(_ *testing.T, far sender, _, at int) { far.noise(at) }},
-	{"only sound", transports.FaultNoPictures, "what it sends cannot be read", func(_ *testing.T, far sender, _, at int) { far.sound(at) }},
-	{"no key frame", transports.FaultNoPictures, "it sends, but no key frame", func(t *testing.T, far sender, n, at int) {
+	{"only sound", transports.FaultOnlySound, "it sends only sound", func(_ *testing.T, far sender, _, at int) { far.sound(at) }},
+	{"no key frame", transports.FaultNoKeyFrame, "it sends, but no key frame", func(t *testing.T, far sender, n, at int) {
 		f := filmOf(t, video.H264, withIDR)
 		far.pictures(at, join(f.sets, f.pictures[1+n%(gop-1)]))
 	}},
-	{"the other codec", transports.FaultNoPictures, "it announces one codec", func(t *testing.T, far sender, n, at int) {
+	{"the other codec", transports.FaultOtherCodec, "it announces one codec", func(t *testing.T, far sender, n, at int) {
 		for _, slice := range filmOf(t, video.H265, withIDR).pictures[1+n%(gop-1)] {
 			far.pictures(at, join([][]byte{slice}))
 		}
@@ -50,14 +50,21 @@ func TestEveryDeadPathIsNamedAtEveryDoor(t *testing.T) {
 					s.await(fault+": "+why, func() bool {
 						send(n)
 						n, at = n+1, at+pictureMS
-						s.ahead.Add(int64(step))
-						s.sw.Tick()
+						s.pass(step)
 						st := gw.State()
-						return st.Fault == fault && strings.HasPrefix(st.Why, why) && source.Info().Flaw.String() == fault
+						shown := st.Fault == fault && strings.HasPrefix(st.Why, why)
+						if isShared := st.Kind != "rtsp" && st.Kind != "srt"; isShared {
+							shown = st.Up && st.Fault == "" // other senders may work at that port
+						}
+						return shown && s.fault() == fault && source.Info().Flaw.String() == fault
 					})
 				}
-				for range 2 {
-					until(path.fault, path.why, 200*time.Millisecond, func(n int) { path.send(t, far, n, at) })
+				for round := range 2 {
+					fault, why := path.fault, path.why
+					if fault == transports.FaultOnlySound && round > 0 {
+						fault, why = transports.FaultPicturesStopped, "its pictures have stopped"
+					}
+					until(fault, why, 200*time.Millisecond, func(n int) { path.send(t, far, n, at) })
 					if path.fault != transports.FaultNoIDR && source.Works() {
 						t.Error("the source counts as working")
 					}

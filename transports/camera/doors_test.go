@@ -67,11 +67,39 @@ type site struct {
 	*testing.T
 	sw    *video.Switch
 	ahead atomic.Int64
+	log   lastLine
+}
+
+// lastLine keeps the last line of a log.
+type lastLine struct{ atomic.Value }
+
+func (l *lastLine) Write(b []byte) (int, error) {
+	l.Store(string(b))
+	return len(b), nil
+}
+
+func (s *site) awaitLog(words string) {
+	s.Helper()
+	s.await("the log says "+words, func() bool { line, _ := s.log.Load().(string); return strings.Contains(line, words) })
+}
+
+// fault returns the name of the fault that the site's only camera has.
+func (s *site) fault() string {
+	for _, f := range s.sw.Faults() {
+		return f.Flaw.String()
+	}
+	return ""
+}
+
+// pass sets the clock ahead.
+func (s *site) pass(d time.Duration) {
+	s.ahead.Add(int64(d))
+	s.sw.Tick()
 }
 
 var (
 	quiet  = slog.New(slog.DiscardHandler)
-	drone  = video.Info{ID: fusion.ID{1}, Name: "drone"}
+	drone  = video.Info{ID: fusion.ID{1}, Name: "drone", Kind: video.Drone}
 	opus   = []byte{0xf8, 0xff, 0xfe} // silence
 	g711   = bytes.Repeat([]byte{0xd5}, 160)
 	jumble = bytes.Repeat([]byte{0xff, 0xfe}, 100)
@@ -173,6 +201,7 @@ func rtpSender(s *site, c video.Codec, write func(*description.Media, *rtp.Packe
 
 func newRTSPServer(s *site) *rtsp.Server {
 	gw := rtsp.NewServer(rtsp.ServerConfig{Listen: "127.0.0.1:0", Realm: "r"}, rtsp.Deps{Switch: s.sw, Rand: rand.Reader,
+		Log: slog.New(slog.NewTextHandler(&s.log, nil)),
 		Account: func(user string) (rtsp.Account, bool) {
 			return rtsp.Account{User: user, HA1: identity.ExtensionSecret(user, "r", secret).MD5}, true
 		},
@@ -294,16 +323,22 @@ func srtOptions() gosrt.Config {
 const srtLatency = 500 * time.Millisecond
 
 func openSRT(s *site, c video.Codec) (transports.Gateway, sender) {
+	gw, conn := dialSRT(s, func(transports.GatewayState) {})
+	far, _ := tsSender(s, c, conn)
+	return gw, far
+}
+
+func dialSRT(s *site, before func(transports.GatewayState)) (transports.Gateway, gosrt.Conn) {
 	d, err := srt.NewDoor(srt.DoorConfig{Listen: "127.0.0.1:0", Latency: srtLatency, Streams: []srt.Expected{
 		{Stream: "uav", From: []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}, Info: drone}}}, s.sw)
 	s.must(err)
 	s.run(d.Run)
 	s.await("it listens", func() bool { return d.Addr() != nil })
+	before(d.Streams()[0].State())
 	conn, err := gosrt.Dial("srt", d.Addr().String(), srtOptions())
 	s.must(err)
 	s.Cleanup(func() { _ = conn.Close() })
-	far, _ := tsSender(s, c, conn)
-	return d.Streams()[0], far
+	return d.Streams()[0], conn
 }
 
 func callSRT(s *site, c video.Codec) (transports.Gateway, sender) {
@@ -393,11 +428,73 @@ func TestIdleConnectionsKeepNoSenderOut(t *testing.T) {
 }
 
 func TestARefusedRTSPSenderIsNamed(t *testing.T) {
-	s := newSite(t)
-	gw := newRTSPServer(s)
-	jpeg := &description.Media{Type: description.MediaTypeVideo, Formats: []format.Format{&format.MJPEG{}}}
-	err := publishRTSP(s, gw, &gortsplib.Client{}, &description.Session{Medias: []*description.Media{jpeg}})
-	if st := gw.State(); err == nil || st.Fault != transports.FaultNoPictures || !strings.Contains(st.Why, "JPEG; set it to H.264 (drone)") {
-		t.Errorf("%v, %+v", err, st)
+	for _, c := range []struct {
+		kind       description.MediaType
+		format     format.Format
+		fault, why string
+	}{
+		{description.MediaTypeVideo, &format.MJPEG{}, transports.FaultBadCodec, "JPEG; set it to H.264"},
+		{description.MediaTypeVideo, &format.MPEG1Video{}, transports.FaultBadCodec, "it codes as MPEG-1/2 Video;"},
+		{description.MediaTypeAudio, &format.MPEG1Audio{}, transports.FaultOnlySound, "it sends only sound"},
+	} {
+		s := newSite(t)
+		tracks := &description.Session{Medias: []*description.Media{{Type: c.kind, Formats: []format.Format{c.format}}}}
+		if err := publishRTSP(s, newRTSPServer(s), &gortsplib.Client{}, tracks); err == nil || s.fault() != c.fault {
+			t.Errorf("%s: %v, %q", c.why, err, s.fault())
+		}
+		s.awaitLog(c.why)
+	}
+}
+
+func TestAnRTSPConnectionEndsWithItsReason(t *testing.T) {
+	for quietFor, why := range map[time.Duration]string{0: "the connection has ended", 9 * time.Second: "nothing comes"} {
+		s := newSite(t)
+		var conn net.Conn
+		client := &gortsplib.Client{DialContext: func(_ context.Context, network, address string) (_ net.Conn, err error) {
+			conn, err = net.Dial(network, address)
+			return conn, err
+		}}
+		tracks, _ := rtpSender(s, video.H264, nil)
+		s.must(publishRTSP(s, newRTSPServer(s), client, tracks))
+		s.pass(0)
+		s.pass(quietFor)
+		s.must(conn.Close())
+		s.awaitLog(why)
+		if isFault := s.fault() == transports.FaultNoStream; isFault != (quietFor > 0) {
+			t.Errorf("%s: the fault is %q", why, s.fault())
+		}
+	}
+}
+
+func TestAnSRTDroneIsAFaultOnlyIfItsStreamEndsBadly(t *testing.T) {
+	for _, fault := range []string{"", transports.FaultNoStream, transports.FaultBadCodec, transports.FaultOnlySound} {
+		s := newSite(t)
+		gw, conn := dialSRT(s, func(idle transports.GatewayState) {
+			if !idle.Up || !idle.Idle || idle.Fault != "" {
+				t.Errorf("before its first flight it is %+v", idle)
+			}
+		})
+		source := s.source()
+		track, hasTrack := map[string]astits.StreamType{transports.FaultBadCodec: astits.StreamTypeMPEG2Video,
+			transports.FaultOnlySound: astits.StreamTypeAACAudio}[fault]
+		var tables bytes.Buffer
+		mux := astits.NewMuxer(t.Context(), &tables)
+		s.must(mux.AddElementaryStream(astits.PMTElementaryStream{ElementaryPID: 256, StreamType: track}))
+		mux.SetPCRPID(256)
+		s.await(fault, func() bool {
+			if hasTrack {
+				_, _ = mux.WriteTables()
+				_, _ = tables.WriteTo(conn) // it fails once the stream is refused
+			}
+			if fault == transports.FaultNoStream || fault == transports.FaultOnlySound {
+				s.pass(100 * time.Millisecond)
+			}
+			return s.fault() == fault
+		})
+		_ = conn.Close()
+		s.await("it is offline", func() bool { return !source.Info().Online })
+		if st := gw.State(); st.Fault != fault || st.Idle != (fault == "") || source.Info().Flaw.String() != fault {
+			t.Errorf("want %q, but the source has %q, and its gateway is %+v", fault, source.Info().Flaw, st)
+		}
 	}
 }

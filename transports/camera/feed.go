@@ -96,6 +96,12 @@ func (f *Feed) Flush() {
 // Arrived says that the sender has sent something, of whatever kind.
 func (f *Feed) Arrived() { f.source.Arrived(0, nil) }
 
+// Sound says that the sender has sent sound.
+func (f *Feed) Sound() { f.source.SoundArrived() }
+
+// Stray takes a message that should hold pictures, but can't be used.
+func (f *Feed) Stray(b []byte) { f.source.Arrived(0, b) }
+
 // Pictures returns how many pictures have passed.
 func (f *Feed) Pictures() uint64 { return f.pictures }
 

@@ -1,10 +1,12 @@
 package camera
 
 import (
-	"slices"
-	"strings"
+	"cmp"
+	"context"
+	"errors"
+	"log/slog"
+	"net"
 
-	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/video"
 	"github.com/guantong-net/guantong/transports"
 )
@@ -22,10 +24,21 @@ func TroubleOf(f video.Flaw) *Trouble {
 		why = "it sends, but no key frame: nobody can begin to watch. Set its key frame interval to 2 s"
 	case video.OtherCodec:
 		why = "it announces one codec and sends another. Set it to H.264, and restart it"
+	case video.BadCodec:
+		return BadCodec("something that can't be shown")
+	case video.OnlySound:
+		why = "it sends only sound. Switch its video on"
+	case video.Stopped:
+		why = "its pictures have stopped, and its sound goes on. Check its camera and the cable to the encoder"
 	case video.NothingComes:
 		why = "nothing comes from it. Check the camera and its network"
 	}
 	return &Trouble{Fault: f.String(), Why: why}
+}
+
+// BadCodec describes a stream in a codec that we don't support.
+func BadCodec(name string) *Trouble {
+	return &Trouble{Fault: transports.FaultBadCodec, Why: "it codes as " + name + "; set it to H.264"}
 }
 
 // ShowFlaw gives the gateway of one camera the flaw of its source, unless it has another fault. It doesn't work
@@ -42,31 +55,26 @@ func ShowFlaw(st *transports.GatewayState, source *video.Source) {
 	}
 }
 
-// ShowFlaws gives a gateway of many cameras the worst flaw of its sources, unless it has another fault. It names
-// the sources.
-func ShowFlaws(st *transports.GatewayState, sources ...*video.Source) {
-	if st.Fault != "" || !st.Up {
-		return
+// flawIn returns the flaw that an error stands for, if any.
+func flawIn(err error) video.Flaw {
+	if t, ok := errors.AsType[*Trouble](err); ok {
+		return video.FlawNamed(t.Fault)
 	}
-	worst, names := video.NoFlaw, []string(nil)
-	for _, src := range sources {
-		flaw, _ := src.Flaw()
-		if flaw > worst {
-			worst, names = flaw, nil
-		}
-		if flaw == worst && flaw != video.NoFlaw {
-			names = append(names, src.Info().Name)
-		}
-	}
-	if worst != video.NoFlaw {
-		showTrouble(st, TroubleOf(worst), names...)
-	}
+	return video.NoFlaw
 }
 
-func showTrouble(st *transports.GatewayState, t *Trouble, names ...string) {
-	slices.Sort(names)
-	const maxNames = 200 // octets
-	list := fusion.Shorten(strings.Join(names, ", "), maxNames)
-	st.Fault, st.Why = t.Fault, t.Error()+" ("+list+")"
-	st.Facts = append(st.Facts, transports.Fact{Name: "flawed", Value: list})
+// NoteEnd logs why a sender's stream has ended or was refused, and tells the switch if that is a flaw. source is its
+// last description. It returns the reason, which is the source's flaw if the door knows no better one.
+func NoteEnd(sw *video.Switch, log *slog.Logger, source video.Info, from net.Addr, why error) error {
+	if flawIn(why) == video.NoFlaw && source.Flaw.Fatal() {
+		why = TroubleOf(source.Flaw)
+	}
+	level := slog.LevelInfo
+	if flaw := flawIn(why); flaw != video.NoFlaw {
+		level = slog.LevelWarn
+		sw.NoteEnd(source, flaw)
+	}
+	cmp.Or(log, slog.New(slog.DiscardHandler)).LogAttrs(context.Background(), level, "a video stream has ended",
+		slog.String("source", source.Name), slog.Any("from", from), slog.Any("why", why))
+	return why
 }

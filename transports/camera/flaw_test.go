@@ -26,7 +26,7 @@ func TestBFramesAreNamedWhileTheyLast(t *testing.T) {
 		}
 		sw.Tick()
 		st := transports.GatewayState{Up: true}
-		if ShowFlaws(&st, src); st.Fault != fault {
+		if ShowFlaw(&st, src); st.Fault != fault {
 			t.Errorf("%+v, want %q", st, fault)
 		}
 	}

@@ -79,6 +79,7 @@ type PullConfig struct {
 type Pull struct {
 	cfg         PullConfig
 	caller      Caller
+	videoSwitch *video.Switch
 	source      *video.Source
 	wake        chan struct{}
 	retry       chan struct{}
@@ -100,7 +101,7 @@ func NewPull(cfg PullConfig, sw *video.Switch, newCaller func(*Pull) Caller) (*P
 		cfg.Now = time.Now
 	}
 	cfg.Info.Name, cfg.Info.Online = cmp.Or(cfg.Info.Name, cfg.Name), false
-	p := &Pull{cfg: cfg, wake: newWake(), retry: newWake(), badInput: map[string]uint64{}}
+	p := &Pull{cfg: cfg, videoSwitch: sw, wake: newWake(), retry: newWake(), badInput: map[string]uint64{}}
 	var err error
 	if p.source, err = sw.Add(cfg.Info, p); err != nil {
 		return nil, err
@@ -336,6 +337,7 @@ func (p *Pull) setState(err error, markOffline bool) {
 		info.Online = up
 		p.source.Change(info)
 	}
+	p.videoSwitch.NoteEnd(p.cfg.Info, flawIn(err))
 }
 
 // Name implements transports.Gateway.

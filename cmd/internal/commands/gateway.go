@@ -38,6 +38,8 @@ func printGateways(out io.Writer, list []wire.GatewayState) error {
 		status := "up"
 		if !g.Up {
 			status = "down"
+		} else if g.Idle {
+			status = "idle"
 		}
 		groups := make([]string, 0, len(g.Channels))
 		for _, c := range g.Channels {

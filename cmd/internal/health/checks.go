@@ -12,6 +12,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/nodes/pki"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/video"
 )
 
 // Checks finds the problems that no part of the server names itself.
@@ -19,6 +20,7 @@ type Checks struct {
 	Node
 	Certificate pki.Shown // for browsers and telephones
 	Gateways    *overview.Gateways
+	Video       *video.Switch
 	Warnings    *notify.Sender
 	HasFFmpeg   bool
 }
@@ -50,6 +52,9 @@ func (c *Checks) Programs() []problem.Problem {
 		"Most cameras have no sound, and clips aren't made smaller for slow links.")
 	return []problem.Problem{doctor.MissingProgram(c.Config.Node, "ffmpeg", loss)}
 }
+
+// Cameras names those whose pictures can't be shown.
+func (c *Checks) Cameras() []problem.Problem { return doctor.Cameras(c.Config.Node, c.Video.Faults()) }
 
 // Rosters names the duty rosters that have nobody for a post now.
 func (c *Checks) Rosters() []problem.Problem {

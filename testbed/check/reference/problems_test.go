@@ -21,7 +21,7 @@ such as a certificate that has expired.
 const faultsIntro = `
 ## Faults of gateways
 
-A problem of the kind ` + "`gateway_down`" + ` names one of these faults.
+A problem of the kind ` + "`gateway_down` or `video_fault`" + ` names one of these faults.
 `
 
 type phrase struct{ zh, en string }

@@ -69,6 +69,7 @@ func (d *demuxer) push(p *rtp.Packet, gap bool) {
 
 func (d *demuxer) handlePiece(p ps.Piece) {
 	if !p.Video {
+		d.feed.Sound()
 		if d.onSound != nil && len(p.Data) > 0 {
 			d.onSound(p.Type, p.Data)
 		}

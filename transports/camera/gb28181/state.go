@@ -58,7 +58,6 @@ func (s *Server) State() transports.GatewayState {
 		u.mu.Unlock()
 		st.Facts = append(st.Facts, transports.Fact{Name: "platform", Value: u.cfg.Name + " " + value})
 	}
-	s.showFlaws(&st)
 	s.showTroubles(&st)
 	s.bad.each(func(reason string, n uint64) { st.Bad[reason] = n })
 	return st

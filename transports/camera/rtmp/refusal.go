@@ -38,7 +38,7 @@ var (
 )
 
 func errCodec(name string) error {
-	return refuse("codec", transports.FaultNoPictures, "it codes as "+name+", which can't be shown. Set it to H.264")
+	return &refusal{"codec", camera.BadCodec(name)}
 }
 
 // reasonOf says in plain words why reading a stream has failed.

@@ -117,15 +117,15 @@ func TestASenderThatReturnsReplacesItself(t *testing.T) {
 func TestFFmpegIsToldWhyItIsRefused(t *testing.T) {
 	s := newSite(t)
 	wantSaid(t, s.ffmpeg(s.plain+"c", withH264("aac")...)(), "unknown or revoked")
-	if st := s.State(); st.Fault != "" {
+	if st := s.State(); st.Fault != "" || len(s.deps.Switch.Faults()) > 0 {
 		t.Errorf("a stranger has caused a fault: %+v", st)
 	}
 	s.ffmpeg(s.plain+"a", "-c:v", "flv1", "-an")()
-	if st := s.State(); st.Fault != transports.FaultNoPictures || !strings.HasPrefix(st.Why, "it codes as") {
-		t.Errorf("after a stream in Sorenson's codec: %+v", st)
+	if faults := s.deps.Switch.Faults(); len(faults) != 1 || faults[0].Flaw.String() != transports.FaultBadCodec {
+		t.Errorf("after a stream in Sorenson's codec: %+v", faults)
 	}
 	s.ffmpeg(s.plain+"a", withH264("aac")...)
-	watching.Await(t, "the fault ends", func() bool { return s.State().Fault == "" })
+	watching.Await(t, "the fault ends", func() bool { return len(s.deps.Switch.Faults()) == 0 })
 }
 
 func TestALargeMessageIsRefusedUnparsed(t *testing.T) {

@@ -32,10 +32,9 @@ type Deps struct {
 
 // Server listens for senders. It is a transports.Gateway.
 type Server struct {
-	cfg     Settings
-	deps    Deps
-	lobby   camera.Lobby
-	endings camera.Endings
+	cfg   Settings
+	deps  Deps
+	lobby camera.Lobby
 
 	mu      sync.Mutex
 	ports   []string
@@ -153,10 +152,9 @@ func (s *Server) noteEnd(ctx context.Context, x *sender, why error) {
 	if ctx.Err() != nil {
 		why = errors.New("the server is stopping")
 	}
-	camera.LogEnd(s.deps.Log, x.info.Name, x.conn.RemoteAddr(), why)
 	last := x.info
 	last.Flaw = x.flaw
-	s.endings.Note(last, why)
+	_ = camera.NoteEnd(s.deps.Switch, s.deps.Log, last, x.conn.RemoteAddr(), why)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.senders[x.info.ID] == x {
@@ -184,29 +182,14 @@ func (s *Server) Name() string { return "rtmp" }
 
 // State implements transports.Gateway.
 func (s *Server) State() transports.GatewayState {
-	st, ids := s.ownState()
-	var sources []*video.Source
-	for _, id := range ids {
-		if source := s.deps.Switch.Source(id); source != nil {
-			sources = append(sources, source)
-		}
-	}
-	st.Facts = append(st.Facts, transports.Fact{Name: "cameras", Value: fmt.Sprint(len(sources))})
-	s.endings.Show(&st, sources...)
-	return st
-}
-
-func (s *Server) ownState() (st transports.GatewayState, sending []fusion.ID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	const unknownBars = -1
-	st = transports.GatewayState{Name: s.Name(), Kind: "rtmp_door", Port: strings.Join(s.ports, " "), Up: len(s.ports) > 0,
+	st := transports.GatewayState{Name: s.Name(), Kind: "rtmp_door", Port: strings.Join(s.ports, " "), Up: len(s.ports) > 0,
 		Since: s.since, Bars: unknownBars, Bad: maps.Clone(s.bad)}
 	if s.err != nil {
 		st.Fault, st.Why = transports.FaultUnplugged, s.err.Error()
 	}
-	for id := range s.senders {
-		sending = append(sending, id)
-	}
-	return st, sending
+	st.Facts = []transports.Fact{{Name: "cameras", Value: fmt.Sprint(len(s.senders))}}
+	return st
 }

@@ -89,6 +89,7 @@ func (t *tracks) takePicture(codec video.Codec, at time.Duration, body []byte) {
 		t.pictures.Use(codec)
 	}
 	if !ok || codec != t.pictures.Codec() {
+		t.pictures.Stray(body)
 		t.onStray()
 		return
 	}
@@ -126,6 +127,7 @@ func (t *tracks) takeAudio(m *message.Audio) {
 }
 
 func (t *tracks) takeSound(c sound.Coding, piece []byte) {
+	t.pictures.Sound()
 	switch {
 	case len(piece) == 0:
 	case c != sound.AAC:

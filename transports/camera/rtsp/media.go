@@ -1,9 +1,11 @@
 package rtsp
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -37,21 +39,32 @@ func findVideo(d *description.Session) (m *description.Media, f format.Format, c
 			case *format.VP8:
 				return m, f, video.VP8, nil, nil
 			}
-			unsupported = append(unsupported, strings.TrimSuffix(f.RTPMap(), "/90000"))
+			unsupported = append(unsupported, codecName(f))
 		}
 	}
-	t := &camera.Trouble{Fault: transports.FaultNoPictures, Why: "it has no pictures"}
-	if len(unsupported) > 0 {
-		t.Why = fmt.Sprintf("it codes as %s; set it to H.264", printable(strings.Join(unsupported, ", ")))
+	switch {
+	case len(unsupported) > 0:
+		err = camera.BadCodec(printable(strings.Join(unsupported, ", ")))
+	case slices.ContainsFunc(d.Medias, func(m *description.Media) bool { return m.Type == description.MediaTypeAudio }):
+		err = camera.TroubleOf(video.OnlySound)
+	default:
+		err = &camera.Trouble{Fault: transports.FaultNoPictures, Why: "it has no pictures"}
 	}
-	return nil, nil, 0, nil, t
+	return nil, nil, 0, nil, err
 }
 
-// noting makes a track's packets count as signs of the sender's life.
+// codecName names a video format. One with a static payload type, such as MPEG-2, needs no name in a description.
+func codecName(f format.Format) string {
+	return cmp.Or(strings.TrimSuffix(f.RTPMap(), "/90000"), f.Codec())
+}
+
+// noting tells the feed of each packet of sound. take is nil if the sound can't be decoded.
 func noting(feed *camera.Feed, take func(*rtp.Packet)) func(*rtp.Packet) {
 	return func(p *rtp.Packet) {
-		feed.Arrived()
-		take(p)
+		feed.Sound()
+		if take != nil {
+			take(p)
+		}
 	}
 }
 

@@ -1,7 +1,6 @@
 package rtsp
 
 import (
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -11,7 +10,6 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/video"
-	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/camera"
 )
 
@@ -66,12 +64,12 @@ func TestAnEncoderWithBFramesIsNamed(t *testing.T) {
 	s := newTestServer(newSwitch(t), func(fusion.Number, video.Info) bool { return true })
 	ffmpeg(t, "-re", "-f", "lavfi", "-i", "testsrc=size=64x48:rate=50", "-c:v", "libx264", "-bf", "2", "-b_strategy", "0",
 		"-f", "rtsp", "-rtsp_transport", "tcp", "rtsp://10801:a%20long%20one@"+serve(t, s)+"/north")
-	for end := time.Now().Add(time.Minute); s.State().Fault != transports.FaultBFrames; <-time.After(time.Second / 50) {
+	for end := time.Now().Add(time.Minute); len(s.deps.Switch.Faults()) == 0; <-time.After(time.Second / 50) {
 		if time.Now().After(end) {
-			t.Fatalf("%+v", s.State())
+			t.Fatalf("%+v", s.deps.Switch.List())
 		}
 	}
-	if facts := s.State().Facts; !slices.Contains(facts, transports.Fact{Name: "flawed", Value: "/north"}) {
-		t.Errorf("the camera isn't named: %v", facts)
+	if f := s.deps.Switch.Faults()[0]; f.Name != "/north" || f.Flaw != video.BFrames {
+		t.Errorf("the camera isn't named: %+v", f)
 	}
 }

@@ -1,12 +1,14 @@
 package rtsp
 
 import (
+	"errors"
 	"net"
 
 	"github.com/bluenviron/gortsplib/v5"
 	"github.com/bluenviron/gortsplib/v5/pkg/base"
 	"github.com/bluenviron/gortsplib/v5/pkg/description"
 	"github.com/bluenviron/gortsplib/v5/pkg/format"
+	"github.com/bluenviron/gortsplib/v5/pkg/liberrors"
 	"github.com/pion/rtcp"
 	"github.com/pion/rtp"
 
@@ -83,17 +85,6 @@ func (s *Server) replace(acc Account, id fusion.ID) {
 	}
 }
 
-func (s *Server) publishedSources() (list []*video.Source) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, g := range s.sessions {
-		if b, ok := g.(*publisher); ok {
-			list = append(list, b.source)
-		}
-	}
-	return list
-}
-
 // OnRecord implements gortsplib.ServerHandlerOnRecord.
 func (s *Server) OnRecord(c *gortsplib.ServerHandlerOnRecordCtx) (*base.Response, error) {
 	b, ok := s.stateOf(c.Session).(*publisher)
@@ -101,7 +92,7 @@ func (s *Server) OnRecord(c *gortsplib.ServerHandlerOnRecordCtx) (*base.Response
 		return status(base.StatusBadRequest), nil
 	}
 	c.Session.OnPacketRTP(b.medium, b.format, b.feed.Packet)
-	if b.onSound != nil {
+	if b.mic.medium != nil {
 		c.Session.OnPacketRTP(b.mic.medium, b.mic.format, noting(b.feed, b.onSound))
 	}
 	return status(base.StatusOK), nil
@@ -111,9 +102,10 @@ func (s *Server) OnRecord(c *gortsplib.ServerHandlerOnRecordCtx) (*base.Response
 func (s *Server) noteEnd(source video.Info, from net.Addr, why error) {
 	if isTimeout(why) {
 		why = camera.TroubleOf(video.NothingComes)
+	} else if errors.As(why, new(liberrors.ErrServerSessionNotInUse)) { // the library's word for any end of TCP
+		why = errors.New("the connection has ended")
 	}
-	camera.LogEnd(s.deps.Log, source.Name, from, why)
-	s.endings.Note(source, why)
+	_ = camera.NoteEnd(s.deps.Switch, s.deps.Log, source, from, why)
 }
 
 func (b *publisher) isPlayer() bool { return false }

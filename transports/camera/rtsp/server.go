@@ -75,7 +75,6 @@ type Server struct {
 	deps         Deps
 	loginTimeout time.Duration
 	lobby        camera.Lobby
-	endings      camera.Endings
 
 	mu       sync.Mutex
 	up       bool
@@ -158,12 +157,6 @@ func (s *Server) Name() string { return "rtsp" }
 
 // State implements transports.Gateway.
 func (s *Server) State() transports.GatewayState {
-	st := s.listenerState()
-	s.endings.Show(&st, s.publishedSources()...)
-	return st
-}
-
-func (s *Server) listenerState() transports.GatewayState {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	st := transports.GatewayState{Name: s.Name(), Kind: "rtsp_door", Port: s.cfg.Listen, Up: s.up, Since: s.since,

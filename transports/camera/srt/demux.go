@@ -3,7 +3,6 @@ package srt
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"slices"
 
@@ -138,7 +137,10 @@ func (s *transportStream) takeTable(pid uint16, table *astits.PMTData) error {
 	next, foreign := programOf(pid, table)
 	switch {
 	case next.codec == 0 && foreign != "" && s.program.codec == 0 && len(s.tables) == 1:
-		return &camera.Trouble{Fault: transports.FaultNoPictures, Why: fmt.Sprintf("it codes as %s; set it to H.264", foreign)}
+		return camera.BadCodec(foreign)
+	case next.codec == 0 && next.coding != 0: // no track is read before the pictures, so the table stands for the sound
+		s.feed.Sound()
+		return nil
 	case next.codec == 0 || next == s.program:
 		return nil
 	}
@@ -199,6 +201,7 @@ func (s *transportStream) takePictures(pes *astits.PESData) {
 }
 
 func (s *transportStream) takeSound(data []byte) {
+	s.feed.Sound()
 	if s.program.coding != sound.Opus {
 		s.mic.Push(s.program.coding, data)
 		return

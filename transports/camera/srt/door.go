@@ -24,7 +24,9 @@ import (
 const (
 	maxStreamID      = 512 // octets
 	handshakeVersion = 5
-	unknownBars      = -1 // see transports.GatewayState.Bars
+	// The library ends a stalled stream as it does a closed one, so the switch must have found the flaw by then.
+	stallTimeout = video.PictureTimeout + 4*time.Second
+	unknownBars  = -1 // see transports.GatewayState.Bars
 )
 
 // Expected is one stream that may call us.
@@ -76,7 +78,7 @@ func NewDoor(c DoorConfig, sw *video.Switch) (*Door, error) {
 			return nil, err
 		}
 		e.Info.Online = false
-		s := &Stream{expected: e, port: c.Listen, log: c.Log, bad: make(map[string]uint64)}
+		s := &Stream{expected: e, port: c.Listen, videoSwitch: sw, log: c.Log, bad: make(map[string]uint64)}
 		var err error
 		if s.source, err = sw.Add(e.Info, s); err != nil {
 			return nil, err
@@ -93,6 +95,7 @@ func (d *Door) Streams() []*Stream { return d.streams }
 // Run implements transports.Gateway.
 func (d *Door) Run(ctx context.Context) error {
 	o := options(d.cfg.Latency)
+	o.PeerIdleTimeout = stallTimeout
 	ln, err := gosrt.Listen("srt", d.cfg.Listen, o)
 	d.setState(ln, err)
 	if err != nil {

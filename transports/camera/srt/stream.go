@@ -22,21 +22,23 @@ import (
 // shows its state, and the origin of its source.
 type Stream struct {
 	camera.Unasked
-	expected Expected
-	port     string
-	source   *video.Source
-	log      *slog.Logger
+	expected    Expected
+	port        string
+	videoSwitch *video.Switch
+	source      *video.Source
+	log         *slog.Logger
 
 	demuxMu sync.Mutex // held by the connection whose pictures are being received
 	demuxer *demuxer   // guarded by demuxMu
 
-	mu      sync.Mutex
-	conn    gosrt.Conn // nil: the stream isn't arriving
-	since   time.Time
-	codec   video.Codec
-	sound   sound.Coding
-	trouble *camera.Trouble
-	bad     map[string]uint64
+	mu        sync.Mutex
+	conn      gosrt.Conn // nil: the stream isn't arriving
+	since     time.Time
+	codec     video.Codec
+	sound     sound.Coding
+	trouble   *camera.Trouble
+	troubleAt time.Time
+	bad       map[string]uint64
 }
 
 // receive receives the pictures of a connection until it ends. A new connection replaces the old one, which its
@@ -72,27 +74,22 @@ func (s *Stream) receive(ctx context.Context, conn gosrt.Conn) {
 		}
 		return nil
 	})
-	if flaw, _ := s.source.Flaw(); flaw.Fatal() {
-		err = camera.TroubleOf(flaw)
-	}
 	s.mu.Lock()
 	current := s.conn == conn
-	if current {
-		s.conn, s.since = nil, time.Now()
-		troubleStored := errors.As(err, &s.trouble)
-		if !troubleStored || ctx.Err() != nil {
-			s.trouble = nil
-		}
-	}
 	s.mu.Unlock()
 	if !current {
 		err = errors.New("another sender has the same stream ID now")
 	} else if ctx.Err() != nil {
 		err = errors.New("the server is stopping")
 	}
-	camera.LogEnd(s.log, s.Name(), conn.RemoteAddr(), err)
+	info := s.source.Info()
+	trouble, _ := errors.AsType[*camera.Trouble](camera.NoteEnd(s.videoSwitch, s.log, info, conn.RemoteAddr(), err))
+	s.mu.Lock()
+	if current = s.conn == conn; current {
+		s.conn, s.since, s.trouble, s.troubleAt = nil, time.Now(), trouble, time.Now()
+	}
+	s.mu.Unlock()
 	if current {
-		info := s.source.Info()
 		info.Online = false
 		s.source.Change(info)
 	}
@@ -103,6 +100,7 @@ func (s *Stream) noteRefusal(why string, from net.Addr) {
 	defer s.mu.Unlock()
 	s.bad[why]++
 	if s.conn == nil {
+		s.troubleAt = time.Now()
 		s.trouble = &camera.Trouble{Fault: transports.FaultRefused, Why: fmt.Sprintf("somebody at %s was refused: %s", from, why)}
 	}
 }
@@ -147,8 +145,18 @@ func (s *Stream) connectionState() transports.GatewayState {
 		st.Facts = append(st.Facts, transports.Fact{Name: "round_trip", Value: fmt.Sprintf("%.0f ms", n.Instantaneous.MsRTT)})
 		st.Bad["lost"] += n.Accumulated.PktRecvDrop
 	}
-	if s.trouble != nil {
+	switch {
+	case s.conn == nil && s.isIdle():
+		st.Up, st.Idle = true, true
+	case s.trouble != nil:
 		st.Fault, st.Why = s.trouble.Fault, s.trouble.Error()
 	}
 	return st
+}
+
+// isIdle reports whether a stream that doesn't arrive is merely not in use, like a drone that has landed. A fixed
+// camera should always send. mu is held.
+func (s *Stream) isIdle() bool {
+	endedWell := s.trouble == nil || s.trouble.Fault == transports.FaultNoAnswer
+	return s.expected.Info.Kind != video.Fixed && (endedWell || time.Since(s.troubleAt) > video.EndingLasts)
 }

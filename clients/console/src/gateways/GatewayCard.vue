@@ -26,7 +26,6 @@ const multiNode = computed(() => (session.site?.nodes?.length ?? 0) > 1)
 const translate = (section: string, name: string) => (te(`gateways.${section}.${name}`) ? t(`gateways.${section}.${name}`) : name.replaceAll('_', ' '))
 /** The advice for a fault. Some kinds of gateway have their own. */
 const adviceKey = computed(() => {
-  if (whyOf(g.value.why ?? '') === 'camera_other_codec') return 'other_codec'
   const own = `${g.value.kind}_${g.value.fault}`
   return te(`gateways.todo.${own}`) ? own : adviceOf(g.value.kind, g.value.fault!)
 })
@@ -46,7 +45,7 @@ const verbsIn = (can: string) => can.split(' ').map((v) => (te(`radios.verb.${v}
 const wide = (value: string) => value.length > 16
 const stateText = computed(() => {
   if (g.value.fault) return translate('fault', g.value.fault)
-  if (level(g.value) === 'dim') return t('gateways.untried')
+  if (level(g.value) === 'dim') return t(g.value.idle ? 'gateways.idle' : 'gateways.untried')
   return g.value.up ? t('gateways.up') : t('gateways.down')
 })
 /** Why the speech that a channel receives isn't passed on. */

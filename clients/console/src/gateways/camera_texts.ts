@@ -1,14 +1,22 @@
 // The page of gateways: faults of cameras and of other devices on the network.
 
 export const zh = {
+  // The list of sources and the pictures use these words and their advice too.
+  fault: {
+    no_stream: '收不到画面', only_sound: '只有声音', pictures_stopped: '画面已中断', no_pictures: '画面无法解析',
+    bad_codec: '编码不支持', other_codec: '编码与声明不符', no_key_frame: '没有关键帧', no_idr: '只能录像', b_frames: '画面卡顿',
+  },
   todo: {
+    only_sound: '设备没有送来画面，请在设备上打开视频。', pictures_stopped: '声音还在。请检查摄像头，以及它到编码器的连线。',
+    no_pictures: '请把编码设为 H.264，单帧不超过 4 MiB。', bad_codec: '请把设备的编码设为 H.264。',
+    no_key_frame: '请把设备的关键帧间隔设为 2 秒。',
     camera_no_answer: '收不到画面。请检查供电和网络，恢复后自动接上。',
     camera_refused: '连接被拒绝。请运维核对两端的地址、账号和口令。',
     listener_down: '接入端口打不开，设备无法接入。请运维检查监听地址，以及端口是否被占用。',
     network_no_answer: '联系不上对方。请检查网络和对方设备。',
     other_codec: '请把设备的编码设为 H.264 并重启设备，再打开画面看一次。',
     no_stream: '请检查摄像头和网络，再打开画面看一次。',
-    no_idr: '录像不受影响。请在编码器上关闭帧内刷新和开放 GOP，关键帧间隔设为 2 秒。',
+    no_idr: '浏览器不能播放，录像不受影响。请在编码器上关闭帧内刷新和开放 GOP，关键帧间隔设为 2 秒。',
     b_frames: '请在摄像头或编码器上关闭 B 帧（或选 Baseline、低延迟），再打开画面看一次。',
   },
   why: {
@@ -22,6 +30,7 @@ export const zh = {
     camera_no_pictures: '送来的数据中没有画面',
     camera_codec: '不支持设备所用的视频编码',
     camera_too_large: '单帧画面过大，请降低分辨率或码率',
+    camera_only_sound: '只收到声音', camera_stopped: '画面已中断，声音还在',
     camera_key_frame: '收到了数据，但没有关键帧',
     camera_nothing: '收不到它的任何视频数据',
     camera_no_idr: '画面中没有 IDR 帧，浏览器不能开始播放',
@@ -34,7 +43,15 @@ export const zh = {
 }
 
 export const en: typeof zh = {
+  fault: {
+    no_stream: 'nothing comes', only_sound: 'only sound', pictures_stopped: 'video has stopped', no_pictures: 'unreadable',
+    bad_codec: 'unsupported codec', other_codec: 'wrong codec', no_key_frame: 'no key frame', no_idr: 'recording only',
+    b_frames: 'stutters',
+  },
   todo: {
+    only_sound: 'Switch its video on.', pictures_stopped: 'Its sound goes on. Check its camera, and the cable to the encoder.',
+    no_pictures: 'Set it to H.264, with pictures of at most 4 MiB.', bad_codec: 'Set it to H.264.',
+    no_key_frame: 'Set its key frame interval to 2 s.',
     camera_no_answer: 'No pictures arrive. Check its power and network. It reconnects by itself.',
     camera_refused: 'The connection was refused. Compare address, account and password at both ends.',
     listener_down: 'Its port can’t be opened. Check the address, and whether another program uses the port.',
@@ -55,6 +72,7 @@ export const en: typeof zh = {
     camera_no_pictures: 'Its stream has no pictures',
     camera_codec: 'Its video codec isn’t supported',
     camera_too_large: 'Its frames are too large: lower its resolution or bit rate',
+    camera_only_sound: 'Only sound comes', camera_stopped: 'Its pictures have stopped, and its sound goes on',
     camera_key_frame: 'It sends no key frame',
     camera_nothing: 'No video data comes from it',
     camera_no_idr: 'It sends no IDR pictures, so browsers can’t begin to show it',

@@ -2,10 +2,11 @@ import type { Level } from '../ui/level'
 import { traitsOf } from '../wire/kinds'
 import type { GatewayState } from '../wire/types'
 
-/** A gateway that works but reports a fault is a warning. An untried gateway is dim. */
+/** A gateway that works but reports a fault is a warning. An untried or idle gateway is dim. */
 export function level(g: Pick<GatewayState, 'up'> & Partial<GatewayState>): Level {
   if (!g.up) return 'bad'
   if (g.fault) return 'warn'
+  if (g.idle) return 'dim'
   return traitsOf(g.kind).unprobed && !g.facts?.some((f) => f.name === 'sent') ? 'dim' : 'good'
 }
 

@@ -49,6 +49,7 @@ const known: [RegExp, string][] = [
   [/^the camera refuses/, 'camera_refuses'],
   [/^the camera's certificate/, 'camera_certificate'],
   [/^it has no pictures/, 'camera_no_pictures'],
+  [/^it sends only sound/, 'camera_only_sound'], [/^its pictures have stopped/, 'camera_stopped'],
   [/^it codes as /, 'camera_codec'], [/^it sends a message that is too large/, 'camera_too_large'],
   [/^it sends B-frames/, 'camera_b_frames'], [/^it announces one codec/, 'camera_other_codec'],
   [/^the account's balance/, 'balance'], [/^push.contact/, 'push_contact'],

@@ -10,6 +10,7 @@ import type { ID } from '../wire/types'
 import type { Condition } from './condition'
 import { condition } from './condition'
 import { useEar } from './ear'
+import { explainFault } from './fault'
 import Figures from './Figures.vue'
 import { watchFrames } from './frames'
 import { layerFor } from './source'
@@ -47,10 +48,11 @@ watch(() => [props.source, video.nameOf(props.source), props.name], ([, current,
 const slotIndex = computed(() => video.slots.of(props.source))
 /** The slot's assignment to this source. `now` is the server's latest report; `ended` says why it ended. */
 const assignment = computed(() => video.slots.seats[slotIndex.value])
+const fault = computed(() => video.sources.get(props.source)?.fault)
 /** The picture's state (live, still, stopped, waiting or none), since when, and why. */
 const how = computed<Condition>(() => condition({
   slot: assignment.value?.now, ended: assignment.value?.ended, link: link.up, media: video.connected,
-  last: lastFrameAt, before: previousFrameAt, asked: requestedAt,
+  fault: fault.value, last: lastFrameAt, before: previousFrameAt, asked: requestedAt,
 }, now.value))
 const hasSound = computed(() => video.sources.get(props.source)?.powers?.includes('sounds') === true)
 /**
@@ -109,6 +111,7 @@ watch([el, () => assignment.value && `${video.generation}/${assignment.value.n}`
 const reason = computed(() => {
   const { why, every, state } = how.value
   if (!why) return ''
+  if (why === fault.value) return explainFault(why)
   // way_too_thin: the bandwidth is too low. every: the ms between stills, or 0 if none are sent.
   if (why === 'way_too_thin' && state !== 'live') return every ? t('video.why.stills', { n: Math.round(every / 1000) }) : t('video.why.nothing')
   if (why === 'codec_not_taken' && video.sources.get(props.source ?? '')?.codec === 'h264') return t('video.why.no_h264')

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import type { VideoSource } from '../wire/types'
+import { markOf } from './fault'
 import { useVideo } from './store'
 import { useWalls } from './walls'
 
@@ -9,7 +10,7 @@ defineEmits<{ pick: [] }>()
 const walls = useWalls()
 const video = useVideo()
 const shown = computed(() => walls.wall.cells.slice(0, walls.wall.size).some((c) => c.source === props.source.id))
-const fault = computed(() => (props.source.online ? props.source.fault : undefined))
+const fault = computed(() => markOf(props.source))
 const drag = (e: DragEvent): void => { e.dataTransfer?.setData('text/x-source', props.source.id) }
 </script>
 
@@ -22,8 +23,8 @@ const drag = (e: DragEvent): void => { e.dataTransfer?.setData('text/x-source', 
     >
       <i aria-hidden="true">{{ fault ? '▲' : source.online ? '●' : '○' }}</i>
       <span class="ellipsis">{{ video.nameOf(source.id) }}</span>
-      <small v-if="!source.online">{{ $t('video.offline') }}</small>
-      <small v-else-if="fault">{{ $t(`video.fault.${fault}`) }}</small>
+      <small v-if="fault">{{ fault }}</small>
+      <small v-else-if="!source.online">{{ $t('video.offline') }}</small>
       <small v-else-if="shown">{{ $t('video.on_wall') }}</small>
     </button>
   </li>

@@ -6,6 +6,8 @@ export interface Seen {
   slot?: VideoSlot
   /** Why the source has ended. */
   ended?: string
+  /** What the server has found wrong with the source. */
+  fault?: string
   /** Whether the link to the server is up, and whether the peer connection for video is. */
   link: boolean
   media: boolean
@@ -37,8 +39,23 @@ function outageOf(s: Seen): string {
   return s.media ? '' : 'media_down'
 }
 
-/** The state of a picture. It is live only if it moves, whatever the server says. */
+/** These reasons only say that no picture comes, which the source's fault explains better. */
+const VAGUE = ['', 'not_yet', 'no_key_frame', 'offline', 'source_offline']
+/** With B-frames a browser may show only a few pictures after each key frame. */
+const STUTTER_MS = 10000
+
+/** The state of a picture. It is live only if it moves, whatever the server says. Its `why` may be the source's fault. */
 export function condition(s: Seen, now: number): Condition {
+  const c = observed(s, now)
+  if (!s.fault || !VAGUE.includes(c.why)) return c
+  if (s.fault === 'b_frames') {
+    const stutters = !outageOf(s) && s.last > 0 && now - s.last <= STUTTER_MS
+    return { ...c, state: stutters ? 'still' : c.state, why: s.fault }
+  }
+  return c.state === 'live' ? c : { ...c, state: c.state === 'waiting' ? 'none' : c.state, why: s.fault }
+}
+
+function observed(s: Seen, now: number): Condition {
   const every = s.slot?.step === 'stills' ? s.slot.every_ms ?? 0 : 0
   const result = (state: State, why: string): Condition => ({ state, why, every, since: s.last || s.asked })
   const outage = outageOf(s)

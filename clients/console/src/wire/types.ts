@@ -456,6 +456,8 @@ export interface CallInfo {
   cause?: string
   owner?: Num
   away?: 'holding' | 'silent'
+  answered?: number
+  trunk?: string
   video?: CallVideo
   exercise?: string
 }
@@ -1331,6 +1333,7 @@ export interface GatewayState {
   device?: string
   port?: string
   up: boolean
+  idle?: boolean
   since?: number
   signal?: string
   bars: number

@@ -38,8 +38,8 @@ test('every fault message of a gateway has a translation', () => {
 })
 
 test('cameras have translated faults, and advice of their own', () => {
-  const messages = ['pull', 'rtsp/camera', 'rtsp/media', 'srt/call', 'srt/demux', 'srt/stream'].flatMap((file) => [
-    ...readFileSync(`../../transports/camera/${file}.go`, 'utf8').matchAll(/Why(?::| =) [^"\n]*"([^"]+)"/g),
+  const messages = ['flaw', 'pull', 'rtsp/camera', 'rtsp/media', 'srt/call', 'srt/demux', 'srt/stream'].flatMap((file) => [
+    ...readFileSync(`../../transports/camera/${file}.go`, 'utf8').matchAll(/[Ww]hy(?::| :?=) [^"\n]*"([^"]+)"/g),
   ].map((m) => m[1]))
   expect(messages.length).toBeGreaterThan(13)
   expect(messages.filter((s) => !(whyOf(s)! in zh.gateways.why))).toEqual([])
