@@ -8,7 +8,7 @@ import { useSession } from '../session/store'
 import Icon from '../ui/Icon.vue'
 import { now, span } from '../ui/time'
 import type { CallInfo } from '../wire/types'
-import { actionsOf, placedByHandler } from './actions'
+import { actionsOf, placedByHandler, timedFrom } from './actions'
 import { lacksParty, whyAlone } from './alone'
 import { emergencyName, emergencyNumber } from './emergency'
 import { useCalls } from './store'
@@ -42,7 +42,7 @@ const openMic = computed(() => props.call.state === 'answered' && !props.call.fl
       <b class="ellipsis grow" :title="who">
         <Icon v-if="waits" name="phone" /> <PersonName :unit="otherUnit" :name="who" />
       </b>
-      <span class="len"><small v-if="ringsHere && !outgoing">{{ $t('calls.incoming') }}</small> {{ span(now - call.since) }}</span>
+      <span class="len"><small v-if="ringsHere && !outgoing">{{ $t('calls.incoming') }}</small> {{ span(now - timedFrom(call)) }}</span>
     </div>
     <div class="row sub">
       <span
@@ -53,6 +53,7 @@ const openMic = computed(() => props.call.state === 'answered' && !props.call.fl
       </span>
       <b v-if="emergency" class="chip bad at-risk" data-testid="call-emergency">{{ $t(emergencyName(emergency)) }} {{ emergency }}</b>
       <span v-else-if="call.digits && !who.includes(call.digits)" class="num">{{ call.digits }}</span>
+      <span v-if="call.trunk" class="dim">{{ call.trunk }}</span>
       <span v-if="call.outside" class="chip warn">{{ $t('calls.unverified') }}</span>
       <span v-if="call.exercise" class="chip">{{ $t('exercise.mark', { name: '' }) }}</span>
       <span v-if="call.position && !ringsHere" class="dim">{{ record.nameOf(call.position) }}</span>
@@ -63,7 +64,7 @@ const openMic = computed(() => props.call.state === 'answered' && !props.call.fl
     </div>
     <p v-if="mine && lacksParty(call)" class="bad live" role="alert">{{ $t(whyAlone(call)) }}</p>
     <p v-else-if="openMic" class="warn live">
-      <Icon name="mic" /> {{ calls.muted ? $t('calls.muted') : $t('calls.open_mic') }}
+      <Icon name="mic" /> {{ calls.micText(call) }}
     </p>
     <VideoNotes v-if="call.video" :call="call" />
     <div class="row acts">

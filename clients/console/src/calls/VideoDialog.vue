@@ -23,7 +23,7 @@ onUnmounted(video.follow())
 const call = computed(() => calls.live.get(props.id))
 const now = computed(() => (call.value && hasVideo(call.value) ? call.value.video : undefined))
 watch(now, (v) => { if (!v) emit('close') })
-const sent = computed(() => now.value && sentNote(now.value))
+const sent = computed(() => call.value && sentNote(call.value))
 const found = computed(() =>
   find([...video.sources.values()].filter((s) => s.online && s.id !== now.value?.source), text.value, () => '', MAX_LISTED))
 const show = (source?: ID) => run(() => calls.act(props.id, 'show', { source }))

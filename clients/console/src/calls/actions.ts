@@ -1,3 +1,4 @@
+import { useFloor } from '../floor/store'
 import { i18n } from '../i18n'
 import { openDialog } from '../queue/dialog'
 import { some, type Action } from '../queue/matter'
@@ -18,6 +19,12 @@ export const placedByHandler = (c: CallInfo): boolean => !!c.from && c.from === 
 /** A colleague has put an incoming call on hold, so this user may pick it up. */
 export const heldByColleague = (c: CallInfo): boolean => c.state === 'held' && !useCalls().mine(c) && !placedByHandler(c)
 
+/** A conversation's timer runs on during a hold. Any other shows how long the call has waited. */
+export const timedFrom = (c: CallInfo): number => (['answered', 'held', 'in_group'].includes(c.state) && c.answered) || c.since
+
+export const videoAction = (c: CallInfo): Action =>
+  ({ label: t('calls.video.action'), testid: `call-${c.id}-video`, run: () => openDialog(VideoDialog, { id: c.id }) })
+
 /** What this user can do with a call. `take` connects them to it. */
 export function actionsOf(c: CallInfo): { take?: Action; others: Action[]; hang?: Action } {
   const [calls, session] = [useCalls(), useSession()]
@@ -30,14 +37,14 @@ export function actionsOf(c: CallInfo): { take?: Action; others: Action[]; hang?
   const ending = (verb: 'hang' | 'dismiss', asks: boolean) => action(verb, async () => {
     if (!asks || await ask(t(`calls.${verb}_sure`, { who }), t(`calls.${verb}`), true)) await calls.act(c.id, verb)
   })
-  const video: Action = { label: t('calls.video.action'), testid: `call-${c.id}-video`, run: () => openDialog(VideoDialog, { id: c.id }) }
+  const hasMic = !!c.talk && useFloor().micAt === c.talk
   const mayHang = mine || (rings && !calls.waitsOutside(c)) || session.has('force_clear')
   return {
     take: some(rings && plain('answer'), (waits || heldByColleague(c)) && plain('pickup'),
       mine && c.state === 'held' && plain('resume'))[0],
     others: some(
-      hasVideo(c) && session.has('admit_call') && video,
-      mine && c.state === 'answered' && !c.floor && action(calls.muted ? 'unmute' : 'mute', () => { calls.muted = !calls.muted }),
+      hasVideo(c) && session.has('admit_call') && videoAction(c),
+      mine && c.state === 'answered' && !c.floor && action(hasMic ? 'mute' : 'unmute', () => calls.setMic(c, !hasMic)),
       mine && c.state === 'answered' && plain('hold'),
       (connected || waits) && withTarget('transfer'),
       connected && session.has('admit_call') && withTarget('admit'),

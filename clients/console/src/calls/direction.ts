@@ -26,9 +26,10 @@ export const isMissed = (c: CallRecord): boolean =>
   c.result === 'missed' && !isOutgoing(c) && (!!c.outside || !!c.position || wasPlacedAtConsole(c))
 
 /**
- * The word for a call's result. The record also says "missed" if a call broke off, or ours wasn't answered.
+ * The word for a call's result. The record says "missed" or "failed" if a call broke off, and "missed" if ours wasn't
+ * answered.
  */
 export function resultOf(c: CallRecord): string {
-  if (c.result === 'missed' && c.answered) return i18n.global.t('calls.broke_off')
+  if ((c.result === 'missed' || c.result === 'failed') && c.answered) return i18n.global.t('calls.broke_off')
   return i18n.global.t(c.result === 'missed' && isOutgoing(c) ? 'duty.unanswered' : `calls.result.${c.result}`)
 }

@@ -1,5 +1,5 @@
 import { defineStore } from 'pinia'
-import { computed, reactive, ref, watch } from 'vue'
+import { computed, reactive, ref } from 'vue'
 import { useCard } from '../card/store'
 import { useFloor } from '../floor/store'
 import { i18n } from '../i18n'
@@ -12,7 +12,7 @@ import { useRecord } from '../record/store'
 import { dismiss, toast, toasts } from '../ui/toast'
 import { ringWhile } from '../voice/ringer'
 import { all, post, WireError } from '../wire/http'
-import type { CallInfo, ID, Num, Placing } from '../wire/types'
+import type { CallInfo, ID, Num, Placing, Talk } from '../wire/types'
 import { isMissed, resultOf } from './direction'
 import { CallsHere } from './here'
 import { useCallKey } from './key'
@@ -39,12 +39,15 @@ export const useCalls = defineStore('calls', () => {
   const live = reactive(new Map<ID, CallInfo>())
   const here = new CallsHere()
   const aimKey = useCallKey()
-  const muted = ref(false)
   const lastHungUp = ref<ID>()
   /** The calls whose conversation this page has joined, to hear them. */
   const joined = new Set<ID>()
-  /** The calls that were joined since `muted` was last reset for a new caller. */
-  const callsSharingMute = new Set<ID>()
+  /** The calls that have been connected here. After a move to another node they aren't new. */
+  const known = new Set<ID>()
+  /** The calls that the user has muted. They stay so after a hold. */
+  const muted = new Set<ID>()
+  /** The conversation that had the microphone when the link broke. */
+  let micBeforeMove: Talk | undefined
 
   /** In order of arrival. `since` can't serve for sorting: it changes with the call's state. */
   const list = computed(() => [...live.values()])
@@ -110,33 +113,36 @@ export const useCalls = defineStore('calls', () => {
       toast(i18n.global.t('calls.dropped', { who: partyOf(c) }), 'error', DROPPED_SHOWN_MS)
     }
     if (c.cause === 'no_way' && c.to && isMyOutgoing(c) && here.has(c.id)) offerMessage(c.to)
+    const wasHeld = live.get(c.id)?.state === 'held'
     if (c.state === 'ended') live.delete(c.id)
     else live.set(c.id, c)
-    syncAudio(c)
+    syncAudio(c, wasHeld)
   }
 
+  const talkOf = (c: CallInfo): Talk => c.talk ?? `call:${c.id}`
   /** The console may stand unattended, so it keeps out of a call that its user has on their phone's page. */
   function isOnMyPhone(c: CallInfo): boolean {
     const personal = c.to === session.unit || (isMyOutgoing(c) && !c.digits)
     return personal && !joined.has(c.id) && !here.has(c.id) && usePeople().waysOf(session.unit).includes('mobile')
   }
   /** Joins an answered call so that it is heard, and opens the microphone if the call is full-duplex. */
-  function syncAudio(c: CallInfo): void {
+  function syncAudio(c: CallInfo, wasHeld: boolean): void {
     const talking = mine(c) && c.state === 'answered' && !!c.talk && !isOnMyPhone(c)
-    if (talking && !joined.has(c.id)) {
+    const joins = talking && !joined.has(c.id)
+    if (joins) {
       joined.add(c.id)
-      unmuteIfNew(c)
       floor.uses[c.talk!] = { listen: true, selected: floor.use(c.talk!).selected, volume: 1, side: 'both' }
       void floor.join(c.talk!)
     }
+    if (talking && !c.floor && (joins || wasHeld)) offerMicrophone(c, wasHeld)
+    if (!talking && floor.micAt === talkOf(c)) floor.closeLine()
     const ownTalkOver = c.state === 'ended' || c.state === 'in_group' // 'in_group': let into a talk group
     if (ownTalkOver && joined.has(c.id)) {
       joined.delete(c.id)
-      const talk = c.talk ?? `call:${c.id}`
-      floor.leave(talk)
-      delete floor.uses[talk]
+      floor.leave(talkOf(c))
+      delete floor.uses[talkOf(c)]
     }
-    syncMicrophone()
+    if (ownTalkOver) { known.delete(c.id); muted.delete(c.id) }
     syncKey()
   }
   /** Of several half-duplex calls, the latest has the talk key. */
@@ -144,19 +150,26 @@ export const useCalls = defineStore('calls', () => {
     aimKey(list.value.filter((c) => mine(c) && c.state === 'answered' && c.floor && joined.has(c.id)).at(-1)?.talk)
   }
   /**
-   * Unmutes for a new caller, unless an earlier call is still connected or on hold. A call that is joined again
-   * after a move to another node isn't new.
+   * A full-duplex call takes the microphone when it is connected or resumed. It never gets it because another call has
+   * ended, since the user wouldn't expect to be heard there.
    */
-  function unmuteIfNew(c: CallInfo): void {
-    const keepMute = callsSharingMute.has(c.id)
-      || list.value.some((o) => callsSharingMute.has(o.id) && mine(o) && (o.state === 'answered' || o.state === 'held'))
-    if (!keepMute) { callsSharingMute.clear(); muted.value = false }
-    callsSharingMute.add(c.id)
+  function offerMicrophone(c: CallInfo, resumed: boolean): void {
+    const hadIt = micBeforeMove === talkOf(c)
+    if (hadIt) micBeforeMove = undefined
+    const takes = !known.has(c.id) || (resumed && !muted.has(c.id)) || (hadIt && !floor.openLine)
+    known.add(c.id)
+    floor.setOpenLine(takes, talkOf(c))
   }
-  /** Keeps the microphone open without the talk key (an "open line") during an unmuted full-duplex call. */
-  function syncMicrophone(): void {
-    const isMyFullDuplexCall = (c: CallInfo) => mine(c) && c.state === 'answered' && !c.floor && joined.has(c.id)
-    floor.setOpenLine(!muted.value && list.value.some(isMyFullDuplexCall))
+  /** The user mutes a call, or chooses to speak in it. */
+  function setMic(c: CallInfo, on: boolean): void {
+    if (on) muted.delete(c.id); else muted.add(c.id)
+    floor.setOpenLine(on, talkOf(c))
+  }
+  /** Says whether the other party of a full-duplex call hears this desk. */
+  function micText(c: CallInfo): string {
+    if (floor.hears(talkOf(c))) return i18n.global.t('calls.open_mic')
+    if (floor.micAt === talkOf(c)) return i18n.global.t('calls.key_has_mic')
+    return i18n.global.t(floor.openLine ? 'calls.mic_elsewhere' : 'calls.muted')
   }
 
   async function act(
@@ -230,12 +243,19 @@ export const useCalls = defineStore('calls', () => {
     lastFailure = { toast: toast(i18n.global.t('calls.not_through', { who: all, why }), 'warn'), why, names }
   }
   link.on('up', () => void load())
-  link.on('down', () => { updatedByEvent = new Set(); live.clear(); joined.clear(); floor.setOpenLine(false) })
-  watch(muted, syncMicrophone)
+  link.on('down', () => {
+    if (list.value.some((c) => talkOf(c) === floor.micAt)) {
+      micBeforeMove = floor.micAt
+      floor.closeLine()
+    }
+    updatedByEvent = new Set()
+    live.clear()
+    joined.clear()
+  })
   ringWhile(() => ringing.value.length > 0)
 
   return {
-    live, list, waiting, ringing, active, missed, muted, mayDeclareReal, nextIsReal,
+    live, list, waiting, ringing, active, missed, setMic, micText, mayDeclareReal, nextIsReal,
     mine, partyOf, waitsOutside, act, place, load, lastHungUp, hasRealAlert,
   }
 })

@@ -14,6 +14,8 @@ export const zh = {
     far_holds: '对方已保持或正在转接，请稍等',
     alone: '话音不通，对方现在听不到您', dropped: '与 {who} 的通话意外中断，最后的话对方可能没有听到，请回拨。',
     muted: '已闭音，对方听不到', open_mic: '话筒已开，对方能听到您', press: '按住讲话',
+    mic_elsewhere: '话筒在另一路通话或会商，对方听不到您', key_has_mic: '正按着讲话键，对方暂时听不到您',
+    into_conference: '接入会商：{name}',
     transfer_title: '把 {who} 转接到', admit_title: '把 {who} 接入通话组',
     admit_warning: '来电身份未核实。接入后对方能听到组内全部讲话。', party: '对方', at: '席位 / 接听人',
     outcome: '结果', length: '时长', back: '回拨', again: '重拨', returned: '已回拨', incoming: '来电',
@@ -38,6 +40,7 @@ export const zh = {
         stills: '正在发送 {name}，带宽不足，只能发图片',
       },
       why: {
+        silent: '对方没有回应',
         held: '通话已保持，或对方不接收画面', not_yet: '正在等待视频源的画面', no_key_frame: '视频源没有送来关键帧',
         offline: '视频源离线', source_offline: '视频源离线', source_unknown: '视频源已断开', removed: '视频源已断开',
         codec_not_taken: '编码不是 H.264', way_too_thin: '带宽太低', way_lost: '链路中断', other: '没有画面（{why}）',
@@ -81,6 +84,8 @@ export const en: typeof zh = {
     far_holds: 'They hold or transfer the call. Please wait', alone: 'No audio: they can’t hear you',
     dropped: 'The call with {who} dropped, and they may have missed your last words. Call back.',
     mute: 'Mute', unmute: 'Unmute', muted: 'Muted: they do not hear you', open_mic: 'Microphone open: they hear you',
+    mic_elsewhere: 'The microphone is in another call or a conference: they do not hear you',
+    key_has_mic: 'The talk key is down: they do not hear you', into_conference: 'Add to conference {name}',
     press: 'Hold to talk', transfer_title: 'Transfer {who} to', admit_title: 'Let {who} into a group',
     admit_warning: 'The caller is not verified, and will hear everything said in the group.', party: 'Party',
     at: 'Position / by', outcome: 'Result', length: 'Length', back: 'Call back', again: 'Call again',
@@ -107,6 +112,7 @@ export const en: typeof zh = {
         stills: 'Sending stills of {name}: the link is slow',
       },
       why: {
+        silent: 'they don’t respond',
         held: 'the call is on hold, or they take no video', not_yet: 'waiting for its pictures',
         no_key_frame: 'it sends no key frames', offline: 'it is offline', source_offline: 'it is offline',
         source_unknown: 'it has left', removed: 'it has left', codec_not_taken: 'not H.264',

@@ -1,6 +1,6 @@
 import { i18n } from '../i18n'
 import { useVideo } from '../video/store'
-import type { CallInfo, CallVideo } from '../wire/types'
+import type { CallInfo } from '../wire/types'
 
 const { t, te } = i18n.global
 
@@ -14,9 +14,9 @@ export const hasVideo = (c: CallInfo): boolean =>
 export interface VideoNote { text: string; warns: boolean }
 
 /** What the far end is sent. */
-export function sentNote(v: CallVideo): VideoNote {
-  if (!v.shown) return { text: t('calls.video.none_sent'), warns: false }
-  const [name, how] = [useVideo().nameOf(v.shown) || t('calls.video.a_source'), v.sending || 'not_yet']
+export function sentNote({ video: v, away }: CallInfo): VideoNote {
+  if (!v?.shown) return { text: t('calls.video.none_sent'), warns: false }
+  const [name, how] = [useVideo().nameOf(v.shown) || t('calls.video.a_source'), away === 'silent' ? 'silent' : v.sending || 'not_yet']
   if (SENT.includes(how)) return { text: t(`calls.video.sending.${how}`, { name }), warns: how !== 'moving' }
   const why = te(`calls.video.why.${how}`) ? t(`calls.video.why.${how}`) : t('calls.video.why.other', { why: how })
   return { text: t('calls.video.not_sent', { name, why }), warns: true }
@@ -27,5 +27,6 @@ export function videoNotes(c: CallInfo): VideoNote[] {
   if (!c.video) return []
   if (!hasVideo(c) && c.video.state === 'waiting') return [{ text: t('calls.video.state.offered'), warns: false }]
   const comes = { text: t(`calls.video.state.${c.video.state}`), warns: !['offered', 'on'].includes(c.video.state) }
-  return hasVideo(c) ? [comes, sentNote(c.video)] : [comes]
+  if (!hasVideo(c)) return [comes]
+  return [comes, sentNote(c), ...c.video.exceeds ? [{ text: t('calls.video.exceeds'), warns: true }] : []]
 }

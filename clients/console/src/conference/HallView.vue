@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { useFloor } from '../floor/store'
 import { useRecord } from '../record/store'
 import { useSites } from '../sites/store'
 import { ask } from '../ui/ask'
@@ -16,6 +17,7 @@ import MinutesList from './MinutesList.vue'
 import PersonRow from './PersonRow.vue'
 import ShowDialog from './ShowDialog.vue'
 import StageView from './StageView.vue'
+import VideoCalls from './VideoCalls.vue'
 import { useConference } from './store'
 
 /**
@@ -26,6 +28,7 @@ import { useConference } from './store'
 const props = defineProps<{ conference: Conference }>()
 const store = useConference()
 const record = useRecord()
+const floor = useFloor()
 const film = useFilm() // this console's own camera and screen
 const sites = useSites()
 const { t } = useI18n()
@@ -40,7 +43,8 @@ const chairLabel = computed(() => {
 })
 const micLabel = computed(() => {
   if (store.me?.silent) return t('conference.muted_you')
-  return store.mic ? t('conference.mic_on') : t('conference.mic_off')
+  if (store.mic) return t(floor.keyHasMic ? 'conference.key_has_mic' : 'conference.mic_on')
+  return t(floor.openLine ? 'conference.mic_in_call' : 'conference.mic_off')
 })
 const act = (kind: Act, more: object = {}) => attempt(() => store.act(c.value, { act: kind, ...more }))
 async function end() { if (await ask(t('conference.end_sure', { name: c.value.name }), t('conference.end'), true)) await act('end') }
@@ -97,6 +101,7 @@ async function toggleSharing(what: What) {
     <div class="body">
       <div class="left">
         <StageView />
+        <VideoCalls :group="c.group" />
         <div class="row tools">
           <button
             class="mic" :class="store.mic && !store.me?.silent ? 'open' : ''" data-testid="conference-mic" :data-open="store.mic" :disabled="store.me?.silent"

@@ -32,7 +32,6 @@ export const useConference = defineStore('conference', () => {
   const film = useFilm() // this console's own camera and screen
   /** The ID of the conference on the screen; it may be over, or not joined. */
   const shownID = ref<ID>('')
-  const mic = ref(false)
   const entering = ref(false)
 
   const all = computed(() => [...record.conferences.values()].sort((a, b) => b.start - a.start))
@@ -41,6 +40,7 @@ export const useConference = defineStore('conference', () => {
   const isIn = (c: Conference) => !c.end && floor.use(talkOf(c)).listen
   /** The conference that this page has joined. */
   const joined = computed(() => running.value.find(isIn))
+  const mic = computed(() => all.value.some((c) => talkOf(c) === floor.micAt))
   const shownConference = computed(() => record.conferences.get(shownID.value))
   const ownerOf = (digits: string) => book.byMobile.get(digits)
   const attendees = (c: Conference): Attendee[] =>
@@ -85,10 +85,14 @@ export const useConference = defineStore('conference', () => {
   }
   function show(c: Conference): void { shownID.value = c.id; void load(c).catch(() => undefined) }
 
-  /** The microphone starts closed: open microphones of several consoles in one room would howl. */
+  /**
+   * The microphone starts closed: open microphones of several consoles in one room would howl. It closes for a call
+   * too, since the page says that it is off.
+   */
   async function enter(c: Conference): Promise<void> {
     if (joined.value && joined.value.id !== c.id) leave(joined.value)
-    mic.value = false
+    floor.closeLine()
+    floor.setOpenLine(false, talkOf(c))
     show(c)
     entering.value = true
     await floor.listen(talkOf(c), true).finally(() => { entering.value = false })
@@ -97,18 +101,15 @@ export const useConference = defineStore('conference', () => {
       void floor.listen(talkOf(c), false)
       throw new WireError('not_allowed', refused)
     }
-    openMic(false) // now that the page has joined, this tells the server too
   }
   function leave(c: Conference): void {
-    openMic(false)
     film.withdraw(c.group)
     void floor.listen(talkOf(c), false)
   }
   /** Opens or closes the microphone. An open one needs no talk key. */
   function openMic(on: boolean): void {
-    mic.value = on
-    floor.setOpenLine(on, 'conference')
-    if (joined.value) link.tell('mic', { talk: talkOf(joined.value), on })
+    if (joined.value) floor.setOpenLine(on, talkOf(joined.value))
+    else if (mic.value) floor.closeLine() // the conference has ended
   }
   const act = (c: Conference, d: ConferenceDeed) => post<Conference>(`/conferences/${c.id}/acts`, d)
 
@@ -116,7 +117,7 @@ export const useConference = defineStore('conference', () => {
   const turnNotifier = new Word((a) => a.conference === joined.value?.id && isMe(a), () => openMic(false))
   watch(() => me.value?.silent, (silent) => { if (silent && mic.value) openMic(false) }) // muted while this page was away
 
-  session.whenOther(() => { shownID.value = ''; mic.value = false; turnNotifier.forget() }) // another user logs in
+  session.whenOther(() => { shownID.value = ''; turnNotifier.forget() }) // another user logs in
   // The server doesn't expect an open microphone after the next log-in.
   watch(() => session.phase, (p) => { if (p !== 'ready') openMic(false) })
   /** At another node the page joins again and restores the microphone. */
@@ -150,6 +151,7 @@ export const useConference = defineStore('conference', () => {
     // Leave the conferences that ended while this page was disconnected.
     for (const c of all.value) {
       if (c.end && floor.use(talkOf(c)).listen) {
+        floor.setOpenLine(false, talkOf(c))
         floor.change(talkOf(c), { listen: false, selected: false })
         film.withdraw(c.group)
       }

@@ -43,8 +43,14 @@ export const useFloor = defineStore('floor', () => {
   /** A reactive copy of the state of `ptt`, for display. `since` is `grantedAt` on the wall clock. */
   const view = reactive({ ...idle, cause: '', place: 0, hearing: 0, limit: 0, pressedAt: 0, grantedAt: 0, since: 0 })
   let tailTimer: ReturnType<typeof setTimeout> | undefined
-  /** A full-duplex call keeps the microphone open without a key. */
-  const openLine = ref(false)
+  /** The lines: full-duplex calls and conferences, where people speak without a key. */
+  const lines = new Set<Talk>()
+  /** The one line for which the microphone is open. */
+  const micAt = ref<Talk>()
+  const openLine = computed(() => !!micAt.value)
+  /** The talk key is down for another talk, whether or not it has the floor. Meanwhile no line hears. */
+  const keyHasMic = ref(false)
+  const hears = (talk?: Talk): boolean => !!talk && micAt.value === talk && !keyHasMic.value
   /** Whether the talk key keeps the microphone open, including the tail. */
   let keyTransmitting = false
   /** Set by pressOnly: replaces the selected talks for one press. */
@@ -65,7 +71,9 @@ export const useFloor = defineStore('floor', () => {
 
   async function join(talk: Talk, monitor = false): Promise<void> {
     try {
-      const reply = await link.ask('join', { talk, ...(monitor ? { monitor: true } : {}) })
+      const joining = link.ask('join', { talk, ...(monitor ? { monitor: true } : {}) })
+      if (lines.has(talk)) tellMic(talk)
+      const reply = await joining
       refused.delete(talk)
       const state = (reply.state ?? reply) as TalkState
       if (state.seats !== undefined) applyState({ ...state, talk })
@@ -90,6 +98,8 @@ export const useFloor = defineStore('floor', () => {
   }
 
   function leave(talk: Talk): void {
+    if (micAt.value === talk) closeLine()
+    lines.delete(talk)
     link.tell('leave', { talk })
     states.delete(talk)
     refused.delete(talk)
@@ -174,12 +184,14 @@ export const useFloor = defineStore('floor', () => {
     keyTransmitting = false
     voice.air(openLine.value)
     link.tell('release', { talks: pendingRelease })
+    lendMicToKey(false)
   }
 
   function keyDown(): void {
     finishTail()
     view.pressedAt = performance.now()
     const talks = overrideTalks ?? (answering.value ? [answering.value] : selected.value)
+    lendMicToKey(talks.some((talk) => talk !== micAt.value))
     run(ptt.press(newID(), talks, voice.canTalk))
   }
   function keyUp(skipTail: boolean): void {
@@ -188,6 +200,7 @@ export const useFloor = defineStore('floor', () => {
     if (skipTail) finishTail()
     // Without a tail running, nothing else would close the microphone.
     if (wasTransmitting && tailTimer === undefined) { keyTransmitting = false; voice.air(openLine.value) }
+    if (tailTimer === undefined) lendMicToKey(false)
     breakIn.value = false
     overrideTalks = undefined // the next press is for the selected talks again
   }
@@ -204,12 +217,24 @@ export const useFloor = defineStore('floor', () => {
     await link.ask('end_emergency', { talk })
     emergencyTalks.delete(talk)
   }
-  const openLineOwners = new Set<string>()
-  /** A call and a conference can keep the microphone open independently. */
-  function setOpenLine(on: boolean, owner = 'call'): void {
-    if (on) openLineOwners.add(owner); else openLineOwners.delete(owner)
-    openLine.value = openLineOwners.size > 0
+
+  /** At the server a line's microphone is open at first, so each change is told. */
+  function tellMic(talk: Talk | undefined): void { if (talk) link.tell('mic', { talk, on: hears(talk) }) }
+  /** Opens or closes the microphone for a call or a conference. Opening it closes it for any other. */
+  function setOpenLine(on: boolean, talk: Talk): void {
+    const before = micAt.value
+    lines.add(talk)
+    if (on) micAt.value = talk
+    else if (before === talk) micAt.value = undefined
+    if (before !== micAt.value && before !== talk) tellMic(before)
+    tellMic(talk)
     if (!keyTransmitting) voice.air(openLine.value)
+  }
+  function closeLine(): void { if (micAt.value) setOpenLine(false, micAt.value) }
+  function lendMicToKey(lent: boolean): void {
+    if (keyHasMic.value === lent) return
+    keyHasMic.value = lent
+    tellMic(micAt.value)
   }
 
   link.on('up', () => {
@@ -236,8 +261,9 @@ export const useFloor = defineStore('floor', () => {
     monitored.clear()
     refused.clear()
     emergencyTalks.clear()
-    openLineOwners.clear()
-    openLine.value = breakIn.value = false
+    lines.clear()
+    micAt.value = undefined
+    breakIn.value = false
     precedence.value = 'routine'
   })
 
@@ -252,6 +278,7 @@ export const useFloor = defineStore('floor', () => {
   const numberTalk = (n: Num): Talk => String(n)
   return {
     states, uses, monitored, refused, emergencyTalks, precedence, breakIn, view, selected, held: talkKey, openLine,
+    micAt, keyHasMic, hears, closeLine,
     use, change, listen, monitor, join, leave, select,
     pressOnly, releaseOnly, forceClear, endEmergency, setOpenLine, start, numberTalk, answering,
   }

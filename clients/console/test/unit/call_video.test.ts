@@ -1,10 +1,16 @@
 import { createPinia, setActivePinia } from 'pinia'
-import { beforeEach, expect, it } from 'vitest'
-import { actionsOf } from '../../src/calls/actions'
+import { beforeEach, expect, it, vi } from 'vitest'
+import { actionsOf, timedFrom } from '../../src/calls/actions'
+import { resultOf } from '../../src/calls/direction'
+import TransferDialog from '../../src/calls/TransferDialog.vue'
+import { useCalls } from '../../src/calls/store'
 import { videoNotes } from '../../src/calls/video'
+import VideoCalls from '../../src/conference/VideoCalls.vue'
+import { useRecord } from '../../src/record/store'
 import { useSession } from '../../src/session/store'
 import { useVideo } from '../../src/video/store'
-import type { CallInfo, CallVideo, Me, VideoSource } from '../../src/wire/types'
+import type { CallInfo, CallRecord, CallVideo, Conference, Me, VideoSource } from '../../src/wire/types'
+import { at, show } from './page'
 
 const call = (video?: CallVideo, state: CallInfo['state'] = 'answered'): CallInfo => ({ id: 'x', state, since: 1, by: 'li', video })
 const warnings = (c: CallInfo) => videoNotes(c).filter((n) => n.warns).map((n) => n.text)
@@ -34,4 +40,32 @@ it('says that a source is sent only while its pictures leave', () => {
 
 it('offers the video once the call is taken', () => {
   expect([offersVideo(call({ state: 'waiting' }, 'queued')), offersVideo(call({ state: 'waiting' }, 'in_group'))]).toEqual([false, true])
+})
+
+it('warns on the card of a far end that is gone, or that may not decode the source', () => {
+  const video: CallVideo = { state: 'on', shown: 'd', sending: 'moving' }
+  expect(warnings({ ...call(video), away: 'silent' })).toEqual(['无人机 没有发出：对方没有回应'])
+  expect(warnings(call({ ...video, exceeds: true }))).toEqual([expect.stringContaining('规格高于')])
+  expect(resultOf({ result: 'failed', answered: 5 } as CallRecord)).toBe('中途断开')
+})
+
+it('keeps the timer running during a hold', () => {
+  expect((['held', 'queued'] as const).map((state) => timedFrom({ ...call(undefined, state), answered: 5, since: 9 }))).toEqual([5, 9])
+})
+
+it('adds a call to a running conference', () => {
+  useRecord().conferences.set('c', { id: 'c', group: 19001, name: '会商', locked: { on: false } } as Conference)
+  const act = vi.spyOn(useCalls(), 'act').mockResolvedValue(undefined)
+  const hide = show(TransferDialog, { call: call(), verb: 'admit' })
+  at('call-into-c').click()
+  expect(act).toHaveBeenCalledWith('x', 'admit', { group: 19001 })
+  hide()
+})
+
+it('says in the conference that a video call gets no picture, and offers the choice', () => {
+  useCalls().live.set('x', { ...call({ state: 'on' }, 'in_group'), group: 19001 })
+  const hide = show(VideoCalls, { group: 19001 })
+  expect(at('conference-video-x').textContent).toContain('没有向对方发送画面')
+  expect(at('call-x-video').textContent).toContain('选择发给对方的画面')
+  hide()
 })

@@ -19,41 +19,6 @@ it("calls back a caller's number, not digits in the name", () => {
 
 it('shows midnight as 00 in every browser', () => { expect(clock(Date.UTC(2026, 0, 1, 16, 5, 9))).toBe('00:05:09') })
 
-it('stays muted for the same caller, also after a move to another node, but not for the next', async () => {
-  setActivePinia(createPinia())
-  const handlers: Record<string, (m: Incoming) => void> = {}
-  const on = useLink().on
-  useLink().on = (t, f) => { on(t, f); handlers[t] = f }
-  useSession().me = { user: { name: 'li' }, unit: { number: 10001 }, rights: [] } as unknown as Me
-  let serverCalls: CallInfo[] = []
-  vi.stubGlobal('fetch', () => Promise.resolve(new Response(JSON.stringify({ items: serverCalls }))))
-  const calls = useCalls()
-  const call = { id: 'x', state: 'answered', by: 'li', talk: 'call:x', since: 1 } as CallInfo
-  const receive = (c: CallInfo) => handlers.call({ t: 'call', ...c })
-  const moveNode = async (remaining: CallInfo[]) => {
-    serverCalls = remaining
-    handlers.down({ t: 'down' })
-    await calls.load()
-  }
-
-  receive(call)
-  calls.muted = true
-  await moveNode([call])
-  expect(calls.muted).toBe(true)
-  receive({ ...call, state: 'held' })
-  receive({ ...call, id: 'y', talk: 'call:y' })
-  expect(calls.muted).toBe(true) // one of the calls is on hold, but the whole desk is muted
-  receive({ ...call, state: 'ended' })
-  receive({ ...call, id: 'y', by: 'wang' }) // transferred
-  receive({ ...call, id: 'z', talk: 'call:z' })
-  expect(calls.muted).toBe(false)
-
-  calls.muted = true
-  await moveNode([]) // it has ended meanwhile
-  receive(call)
-  expect(calls.muted).toBe(false)
-})
-
 it('prefers events to an older list of calls', async () => {
   setActivePinia(createPinia())
   const handlers: Record<string, (m: Incoming) => void> = {}

@@ -13,7 +13,7 @@ import SettingsDialog from '../../src/frame/SettingsDialog.vue'
 import { ask } from '../../src/ui/ask'
 import { useUi } from '../../src/ui/ui'
 import { useFilm } from '../../src/video/film'
-import type { Alert, Me, Message } from '../../src/wire/types'
+import type { Conference, Alert, Me, Message } from '../../src/wire/types'
 import { show } from './page'
 
 let currentUser = ''
@@ -87,6 +87,10 @@ it('stops the camera at log-out', async () => {
 it("closes a conference's microphone at log-out", async () => {
   const conference = useConference()
   await login('li')
+  await nextTick()
+  vi.stubGlobal('fetch', () => Promise.reject(new TypeError('offline')))
+  useRecord().conferences.set('c', { id: 'c', group: 19001, start: 1 } as Conference)
+  useFloor().change('19001', { listen: true })
   await nextTick()
   conference.openMic(true)
   expect(useFloor().openLine).toBe(true)

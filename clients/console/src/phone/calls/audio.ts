@@ -42,7 +42,7 @@ export function stayIn(talk: () => Talk | undefined, mic: () => boolean | undefi
   })
   watch(mic, tellMic)
   watch(() => (seated.value && mic() ? talk() : undefined), (open, before) => {
-    if (before) floor.setOpenLine(false, before)
+    if (before && floor.micAt === before) floor.closeLine()
     if (open) floor.setOpenLine(true, open)
   })
   return seated
