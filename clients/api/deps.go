@@ -181,6 +181,7 @@ type Deps struct {
 	Fleet         *fleet.Fleet               // nil: there are no radios
 	Registrations func() []wire.Registration // where telephones are registered, and why others failed
 	Ready         func() error               // gives nil when the node can serve
+	Equipment     Equipment                  // nil: no device can be set up
 	Reloader      Reloader                   // nil: the configuration can't be reloaded
 	// Partners takes what partners send, and PartnerLinks has the links to their sites.
 	Partners     *partner.Gate

@@ -33,7 +33,7 @@ type Others interface {
 const (
 	fromHeader      = "Guantong-From"  // the client's address, as the asking node sees it
 	sessionHeader   = "Guantong-As"    // the client's session (identity.Saved), which may be new to the other node
-	forwardedPrefix = "/api/v1/video/" // only these paths are passed on, and those of reloads, partners, radios and TAK feeds
+	forwardedPrefix = "/api/v1/video/" // only these paths are passed on, and those of devices, partners, radios and TAK feeds
 	nodeListTimeout = 3 * time.Second  // for other nodes to list their recordings
 	maxNodeList     = 16 << 20         // octets of such a list
 )
@@ -46,7 +46,8 @@ func (s *Server) ForNodes() http.Handler {
 	return s.recoverPanics(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if path := r.URL.Path; !strings.HasPrefix(path, forwardedPrefix) && path != apiRoot+reloadPath &&
 			!strings.HasPrefix(path, apiRoot+partnersPath) && path != apiRoot+screenPartnersPath &&
-			path != apiRoot+takTargetsPath && !strings.HasPrefix(path, apiRoot+radiosPath) {
+			path != apiRoot+takTargetsPath && !strings.HasPrefix(path, apiRoot+radiosPath) &&
+			!strings.HasPrefix(path, apiRoot+equipmentPath+"/") {
 			s.refuse(w, r, errNotFound)
 			return
 		}

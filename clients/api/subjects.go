@@ -155,6 +155,7 @@ func (s *Server) videoSubjects() []declarer {
 			whipSessions: newWHIPSessions()},
 		&streamKeyRoutes{base: b, secret: s.secret, streamAddresses: cfg.StreamAddresses},
 		&cameraRoutes{base: b, forwarder: s.forwarder, cameras: rules.cameras, recordings: d.Recordings},
+		&equipmentRoutes{base: b, forwarder: s.forwarder, equipment: d.Equipment},
 		&reloadRoutes{forwarder: s.forwarder, reloader: d.Reloader, node: cfg.Node},
 		&recordingRoutes{base: b, recordings: d.Recordings, archive: s.archive, forwarder: s.forwarder,
 			cameras: rules.cameras},

@@ -86,7 +86,7 @@ func (s *server) openConsole(ctx context.Context) error {
 		Warnings: s.warnings.sender.Receive, Forecast: s.warnings.sender.Forecast, Calling: s.warnings.sender,
 		PreviewSpeech: s.warnings.gateways.voice.Preview,
 		Gateways:      s.equipment.gateways.All, Texters: s.equipment.texters, Reloader: s.equipment.reloader,
-		Texted: s.equipment.texted.Of, Fleet: s.equipment.fleet,
+		Texted: s.equipment.texted.Of, Fleet: s.equipment.fleet, Equipment: equipmentPages{s.equipment.reloader},
 
 		Status: s.health.problems.SiteStatus, Problems: s.health.problems.List,
 		Checkup: s.health.checkups.Runner.Prepare, Metrics: s.metrics(),

@@ -112,7 +112,7 @@ func (c *control) execute(ctx context.Context, words []string) controlapi.Reply 
 	return controlapi.Reply{Text: text}
 }
 
-var errRehearsal = errors.New("this is a rehearsal of a restore: it has no other nodes, sites, terminals or couriers")
+var errRehearsal = errors.New("this is a rehearsal of a restore: it has no gateways, other nodes, sites, terminals or couriers")
 
 // controlAnswers are the handlers of the control socket, by a command's first word.
 type controlAnswers struct {

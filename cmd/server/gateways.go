@@ -66,7 +66,10 @@ func (s *equipment) openGateways(context.Context) error {
 			return err
 		}
 	}
-	s.aacDecoder, s.reloader = sound.FindHelper(), newReloader(s)
+	if s.reloader, err = newReloader(s); err != nil {
+		return err
+	}
+	s.aacDecoder = sound.FindHelper()
 	s.gateways.SendsTexts = func(name string) bool { return s.devices.Texter(name) != nil }
 	return s.devices.Open(s.cfg.Program.AllKinds(), s.specs(s.cfg), s.host(), s.gateways)
 }

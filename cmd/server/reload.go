@@ -10,24 +10,33 @@ import (
 	"os/signal"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/cmd/internal/config"
 	"github.com/guantong-net/guantong/cmd/internal/devices"
+	"github.com/guantong-net/guantong/cmd/internal/forms"
 	"github.com/guantong-net/guantong/cmd/internal/support"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// reloader reads the configuration again, one reload at a time. It implements api.Reloader.
+// reloader reads the configuration again, and follows the devices of the record. It implements api.Reloader.
 type reloader struct {
 	equipment *equipment
 	source    *reloadSource
 	requests  chan reloadRequest
 
-	// Only Run uses these.
+	forms   forms.Forms
+	inForce atomic.Pointer[devicesInForce]
+
+	busy    sync.Mutex // while a plan is made or carried out
+	secrets forms.SecretFiles
+	putOff  reloadPlan // the record's last change, if it would have ended a call
+
+	// Only Run uses this.
 	waiting *waitingReload
 }
 
@@ -42,8 +51,11 @@ type waitingReload struct {
 	plan reloadPlan
 }
 
-func newReloader(s *equipment) *reloader {
-	return &reloader{equipment: s, source: cmp.Or(s.reloads, &reloadSource{}), requests: make(chan reloadRequest)}
+func newReloader(s *equipment) (r *reloader, err error) {
+	r = &reloader{equipment: s, source: cmp.Or(s.reloads, &reloadSource{}), requests: make(chan reloadRequest)}
+	r.inForce.Store(new(devicesInForce))
+	r.forms, err = forms.New(s.cfg.Program.Forms(), s.cfg)
+	return r, err
 }
 
 // Run serves requests and SIGHUP until ctx ends.
@@ -51,11 +63,9 @@ func (r *reloader) Run(ctx context.Context) error {
 	if len(r.Last().Waiting) > 0 { // the server has started over meanwhile
 		r.reload(ctx, reloadRequest{by: "system"})
 	}
+	look := time.NewTicker(time.Second)
+	defer look.Stop()
 	for {
-		var look <-chan time.Time
-		if r.waiting != nil {
-			look = time.After(time.Second)
-		}
 		select {
 		case <-ctx.Done():
 			return nil
@@ -64,10 +74,11 @@ func (r *reloader) Run(ctx context.Context) error {
 		case q := <-r.requests:
 			r.reload(ctx, q)
 			q.result <- r.Last()
-		case <-look:
-			if len(r.waiting.plan.devices.WaitsFor()) == 0 {
+		case <-look.C:
+			if r.waiting != nil && len(r.waiting.plan.devices.WaitsFor()) == 0 {
 				r.reload(ctx, r.waiting.reloadRequest)
 			}
+			r.followRecord(ctx)
 		}
 	}
 }
@@ -91,8 +102,10 @@ const maxReloadError = 4000
 
 func (r *reloader) reload(ctx context.Context, q reloadRequest) {
 	s := r.equipment
-	plan, err := s.planReload(r.source)
-	result := wire.Reload{Node: s.cfg.Node, At: state.MillisOf(time.Now()), Restart: plan.restart}
+	r.busy.Lock()
+	defer r.busy.Unlock()
+	plan, restart, err := r.planFile()
+	result := wire.Reload{Node: s.cfg.Node, At: state.MillisOf(time.Now()), Restart: restart}
 	r.waiting = nil
 	if err != nil {
 		result.Error = fusion.Shorten(err.Error(), maxReloadError)
@@ -102,8 +115,8 @@ func (r *reloader) reload(ctx context.Context, q reloadRequest) {
 		s.log.InfoContext(ctx, "the configuration is reloaded when calls have ended", "devices", result.Waiting)
 	} else {
 		result.Applied = config.ChangedKeys(*s.present(), plan.cfg)
-		result.Changes = s.replaceDevices(ctx, plan)
-		r.source.reloaded = &plan.cfg
+		result.Changes = r.apply(ctx, plan)
+		r.source.reloaded = &plan.file
 		s.log.InfoContext(ctx, "the configuration was reloaded", "keys", result.Applied,
 			"gateways", len(result.Changes), "need_restart", result.Restart)
 	}
@@ -111,6 +124,18 @@ func (r *reloader) reload(ctx context.Context, q reloadRequest) {
 	r.source.mu.Lock()
 	defer r.source.mu.Unlock()
 	r.source.last = result
+}
+
+// planFile reads and checks the file, and also returns the changed keys that need a restart.
+func (r *reloader) planFile() (p reloadPlan, restart []string, err error) {
+	if r.equipment.rehearsal {
+		return p, nil, errRehearsal
+	}
+	file, restart, err := r.source.read(r.equipment.cfg)
+	if err == nil {
+		p, err = r.plan(file)
+	}
+	return p, restart, err
 }
 
 // answerReload serves "reload", and "reload last", which only reports.

@@ -3,29 +3,81 @@ package server
 import (
 	"context"
 	"errors"
+	"reflect"
+	"slices"
 
 	"github.com/guantong-net/guantong/clients/api"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/cmd/internal/config"
 	"github.com/guantong-net/guantong/cmd/internal/devices"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/video"
 	"github.com/guantong-net/guantong/transports/camera"
 )
 
 // reloadPlan is a configuration that has passed all checks.
 type reloadPlan struct {
-	cfg       config.Config
-	restart   []string // changed keys that it leaves out
+	file      config.Config // what the file gives
+	recorded  recorded
+	cfg       config.Config // both together
 	devices   devices.Plan
 	setTrunks func(context.Context)
 }
 
-// planReload reads and checks the file. It changes nothing.
-func (s *equipment) planReload(source *reloadSource) (p reloadPlan, err error) {
-	if s.rehearsal {
-		return p, errors.New("this is a rehearsal of a restore: it has no gateways")
+// file returns the configuration in force, without the record's devices.
+func (r *reloader) file() config.Config { return r.source.apply(r.equipment.cfg) }
+
+// plan checks a file together with the record's devices, and changes nothing. A device of the record that fails is
+// left out, so that it stops no other.
+func (r *reloader) plan(file config.Config) (reloadPlan, error) {
+	x, err := r.readRecord()
+	if err != nil {
+		return reloadPlan{}, err
 	}
-	if p.cfg, p.restart, err = source.read(s.cfg); err != nil {
+	p, err := r.planWith(file, x)
+	if err == nil || len(x.all) == 0 {
+		return p, err
+	} else if _, err := r.planWith(file, recorded{}); err != nil {
+		return reloadPlan{}, err
+	}
+	x.leftOut = make(map[fusion.ID]string)
+	r.sift(file, nil, x.all, x.leftOut)
+	return r.planWith(file, x)
+}
+
+// sift returns the good devices, and those of the others that work beside them. It halves the others until it finds
+// those that don't.
+func (r *reloader) sift(file config.Config, good, others []state.Equipment, leftOut map[fusion.ID]string) []state.Equipment {
+	all := slices.Concat(good, others)
+	_, err := r.planWith(file, recorded{all: all})
+	if err == nil {
+		return all
+	} else if len(others) == 1 {
+		leftOut[others[0].ID] = fusion.Shorten(r.secrets.Explain(err), maxLeftOutReason)
+		return good
+	}
+	half := len(others) / 2
+	return r.sift(file, r.sift(file, good, others[:half], leftOut), others[half:], leftOut)
+}
+
+const maxLeftOutReason = 300 // octets
+
+func (r *reloader) planWith(file config.Config, x recorded) (p reloadPlan, err error) {
+	s := r.equipment
+	p.file, p.recorded = file, x
+	p.cfg, err = file.Edited(func(c reflect.Value) error {
+		for _, device := range x.working() {
+			if form, _ := r.forms.Of(device.Form); form.Device != "" && slices.Contains(s.specs(file).Names(), form.Device) {
+				return fusion.E(fusion.Conflict, "equipment_in_file", "the configuration file has %s", form.Key)
+			}
+			if err := r.forms.Add(c, file.Site.Number, device, &r.secrets); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	if err != nil {
 		return p, err
 	}
 	lines, err := p.cfg.Telephone.Config()
@@ -34,18 +86,21 @@ func (s *equipment) planReload(source *reloadSource) (p reloadPlan, err error) {
 	}
 	var tried error
 	s.trialSwitch = video.New(video.Deps{Log: s.log})
-	p.devices, tried = s.devices.Plan(s.specs(p.cfg))
+	p.devices, tried = s.devices.Plan(append(s.specs(p.cfg), x.placeholders()...))
 	return p, errors.Join(err, tried)
 }
 
-// replaceDevices carries a plan out.
-func (s *equipment) replaceDevices(ctx context.Context, p reloadPlan) []wire.ReloadChange {
+// apply carries a plan out.
+func (r *reloader) apply(ctx context.Context, p reloadPlan) []wire.ReloadChange {
+	s := r.equipment
 	for _, c := range devices.Find[*camera.Pull](&s.devices) {
 		c.Retry() // its password may have been corrected at the camera
 	}
 	stopped, started := s.devices.Apply(p.devices)
 	p.setTrunks(ctx)
 	s.useDevices(p.cfg)
+	r.inForce.Store(&devicesInForce{recorded: p.recorded, inFile: r.devicesOf(p.file)})
+	r.secrets.KeepOnly(p.recorded.all)
 	return changesOf(stopped, started)
 }
 

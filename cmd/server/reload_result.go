@@ -38,28 +38,35 @@ func (r *reloader) Last() wire.Reload {
 	result.Node, result.Changes = r.equipment.cfg.Node, slices.Clone(result.Changes)
 	for i := range result.Changes {
 		c := &result.Changes[i]
-		gw := r.equipment.gateways.Find(c.Name)
-		if gw == nil || c.Change == "removed" {
-			continue
-		}
-		switch st := gw.State(); {
-		case st.Fault != "" && st.Why != "": // a modem has a fault without a cause until its port was tried
-			c.State, c.Fault, c.Why = "faulty", st.Fault, st.Why
-		case st.Up && r.equipment.hasAnswered(gw, st), st.Kind == "" && r.worksElsewhere(c.Name):
-			c.State = "works"
-		default:
-			c.State = "untried"
+		if gw := r.equipment.gateways.Find(c.Name); gw != nil && c.Change != "removed" {
+			c.State, c.Fault, c.Why = r.equipment.conditionOf(gw)
 		}
 	}
 	return result
 }
 
-func (r *reloader) worksElsewhere(name string) bool {
-	return slices.ContainsFunc(r.equipment.gateways.All(), func(g wire.GatewayState) bool { return g.Name == name && g.Up })
+// conditionOf returns works, faulty or untried.
+func (s *equipment) conditionOf(gw transports.Gateway) (condition, fault, why string) {
+	st := s.gateways.State(gw)
+	if isShownElsewhere := st.Kind == ""; isShownElsewhere {
+		st = wire.GatewayState{}
+		for _, other := range s.gateways.All() {
+			if other.Name == gw.Name() && !st.Up {
+				st = other
+			}
+		}
+	}
+	switch {
+	case st.Fault != "" && st.Why != "": // a modem has a fault without a cause until its port was tried
+		return "faulty", st.Fault, st.Why
+	case st.Up && s.hasAnswered(gw, st):
+		return "works", "", ""
+	}
+	return "untried", "", ""
 }
 
 // hasAnswered is false for a gateway that counts as up only because nothing has failed yet.
-func (s *equipment) hasAnswered(gw transports.Gateway, st transports.GatewayState) bool {
+func (s *equipment) hasAnswered(gw transports.Gateway, st wire.GatewayState) bool {
 	if sms, ok := gw.(interface{ Answered() bool }); ok {
 		return sms.Answered()
 	}
@@ -89,7 +96,7 @@ var (
 func (s *equipment) reloadProblems() []problem.Problem {
 	last, node := s.reloader.source.lastResult(), s.cfg.Node
 	switch {
-	case last.Error != "":
+	case last.Error != "", s.reloader.inForce.Load().failure != "":
 		return []problem.Problem{reloadRefused.Of(node).At(node)}
 	case len(last.Restart) > 0:
 		return []problem.Problem{restartNeeded.Of(node, strings.Join(last.Restart, ", ")).At(node)}

@@ -170,7 +170,8 @@ func TestTheButtonReloadsEveryNodeAndWaitsForACall(t *testing.T) {
 
 func TestAFileThatIsNotInForceIsAProblem(t *testing.T) {
 	s := &equipment{core: &core{}}
-	s.reloader = newReloader(s)
+	s.reloader = &reloader{equipment: s, source: &reloadSource{}}
+	s.reloader.inForce.Store(new(devicesInForce))
 	for want, last := range map[string]wire.Reload{
 		"": {Applied: []string{"beidou"}}, "reload_refused": {Error: "line 1"}, "restart_needed": {Restart: []string{"log"}},
 	} {

@@ -94,6 +94,7 @@ func newServer(ctx context.Context, c config.Config, source siteSource, reloads 
 		{"partners", s.partners.open},
 		{"tak", s.apps.openTAK},
 		{"console", s.openConsole},
+		{"the record's devices", s.equipment.openRecorded},
 		{"escalation", s.duty.openEscalation},
 		{"profiles", s.openProfiles},
 		{"operators' commands", s.openControl},

@@ -24,6 +24,7 @@ const kindName = "adapter"
 func Kind() kind.Kind {
 	return kind.Kind{Key: "adapters", Noun: "adapter",
 		Settings: kind.List(describe), Terminal: kind.List(describeAtTerminal),
+		Forms:  forms(),
 		Shared: func(h kind.Host) any { return newHolders(h) },
 		Gateways: kind.Names{kindName: problem.Say("外接适配程序", "Adapter"),
 			remoteKind: problem.Say("远程适配程序", "Remote adapter")},

@@ -15,9 +15,10 @@ import (
 // Kind declares analogue radios.
 func Kind() kind.Kind {
 	return kind.Kind{
-		Key: "analogue", Noun: "analogue radio", Restart: true,
+		Key: "analogue", Noun: "analogue radio",
 		Gateways: kind.Names{"analogue": problem.Say("模拟电台", "analogue radio")},
 		Traits:   map[string]kind.Traits{"analogue": {Wired: true}},
+		Forms:    forms(),
 		Settings: kind.Section(nil, describe),
 	}
 }
@@ -28,7 +29,7 @@ func describe(list []Config, _ kind.Node) (devices []kind.Device, errs error) {
 		if err := c.Check(); err != nil {
 			errs = errors.Join(errs, fmt.Errorf("%s %s: %w", key, c.Name, err))
 		}
-		devices = append(devices, kind.Device{Name: c.Name, Key: key, Open: c.open, Net: cmp.Or(c.Net, c.Name)})
+		devices = append(devices, kind.Device{Name: c.Name, Key: key, Settings: c, Open: c.open, Net: cmp.Or(c.Net, c.Name)})
 	}
 	return devices, errs
 }
@@ -39,5 +40,5 @@ func (c Config) open(h kind.Host) (kind.Parts, error) {
 		c.Wait = turn + 10*time.Second // speech waits for the data modem on the same frequency
 	}
 	g, err := New(c, h.Radio)
-	return kind.Parts{Gateways: []transports.Gateway{g}}, err
+	return kind.Parts{Gateways: []transports.Gateway{g}, InCall: func() bool { return g.channel.State().InCall() }}, err
 }

@@ -32,6 +32,7 @@ func Kind() kind.Kind {
 		Traits:   map[string]kind.Traits{Name: {Wired: true}},
 		Handsets: kind.Names{Name: problem.Say("北斗", "Beidou")},
 		Settings: kind.Section(nil, describeAll),
+		Forms:    forms(),
 		Terminal: kind.Section(fieldSettings{}, fieldSettings.describe),
 		Shared: func(h kind.Host) any {
 			return NewCards(filepath.Join(h.Data, "beidou-cards.json"), BootTime, time.Now)

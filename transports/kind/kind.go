@@ -23,6 +23,8 @@ type Kind struct {
 	Help string
 	// Settings reads its section. List and Section make one.
 	Settings Settings
+	// Forms put its devices on the page 管理. A kind that needs a Restart has none.
+	Forms []Form
 	// Restart says that a reload can't replace its devices. Only then may Open touch a port or a socket.
 	Restart bool
 	// Shared creates what its devices share, and what outlasts a reload: see Host.Shared. It is called once, at the

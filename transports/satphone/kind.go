@@ -21,6 +21,7 @@ func Kind() kind.Kind {
 		Gateways: kind.Names{bearerName: problem.Say("卫星电话", "satellite phone")},
 		Traits:   map[string]kind.Traits{bearerName: {Wired: true}},
 		Handsets: kind.Names{via: problem.Say("卫星电话", "satellite phone")},
+		Forms:    forms(),
 		Settings: kind.List(describe),
 	}
 }

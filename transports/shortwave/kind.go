@@ -21,6 +21,7 @@ func Kind() kind.Kind {
 		Gateways: kind.Names{bearerName: problem.Say("短波电台", "shortwave")},
 		Traits:   map[string]kind.Traits{bearerName: {Wired: true}},
 		Settings: kind.List(siteSettings.describe),
+		Forms:    forms(),
 		Terminal: kind.Section(fieldSettings{}, fieldSettings.describe),
 	}
 }

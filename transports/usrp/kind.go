@@ -12,6 +12,7 @@ const kindName = "usrp"
 func Kind() kind.Kind {
 	return kind.Kind{Key: kindName, Noun: "USRP bridge", Settings: kind.List(describe),
 		Traits:   map[string]kind.Traits{kindName: {ListenFault: transports.FaultUnplugged}},
+		Forms:    forms(),
 		Gateways: kind.Names{kindName: problem.Say("USRP 电台网桥", "USRP radio bridge")}}
 }
 

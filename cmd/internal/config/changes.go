@@ -66,3 +66,18 @@ func (c Config) Isolated() (Config, error) {
 	alone.Disk, alone.Retention, alone.Log, alone.Metrics, alone.Profile = c.Disk, c.Retention, c.Log, c.Metrics, c.Profile
 	return alone, err
 }
+
+// Edited returns a copy after edit has changed it. edit must replace lists, and not change their entries.
+func (c Config) Edited(edit func(config reflect.Value) error) (Config, error) {
+	c.Sections = maps.Clone(c.Sections)
+	for key, section := range c.Sections {
+		clone := reflect.New(reflect.TypeOf(section).Elem())
+		clone.Elem().Set(reflect.ValueOf(section).Elem())
+		c.Sections[key] = clone.Interface()
+	}
+	if err := edit(reflect.ValueOf(&c).Elem()); err != nil {
+		return c, err
+	}
+	c.completeNumbers()
+	return c, c.Check()
+}

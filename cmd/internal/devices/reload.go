@@ -21,7 +21,8 @@ type Plan struct {
 func (s *Set) Plan(specs Specs) (Plan, error) {
 	p := Plan{specs: specs}
 	for _, d := range s.All() {
-		if !d.Spec.Kind.Restart && !slices.ContainsFunc(specs, d.runsAs) {
+		stays := d.turn == specs.Turn(d.Spec.Net) && slices.ContainsFunc(specs, d.runsAs)
+		if !d.Spec.Kind.Restart && !stays {
 			p.stops = append(p.stops, d)
 		}
 	}
@@ -54,7 +55,7 @@ func (s *Set) try(p Plan) (errs error) {
 		if spec.Trial != nil {
 			open = spec.Trial
 		}
-		parts, err := open(s.hostFor(spec))
+		parts, err := open(s.hostFor(spec, p.specs))
 		if err != nil {
 			errs = errors.Join(errs, spec.failure(err))
 			continue
@@ -110,7 +111,7 @@ func (s *Set) Apply(p Plan) (stopped, started []string) {
 	for _, spec := range p.specs {
 		d := s.find(spec)
 		if d == nil || slices.Contains(p.stops, d) {
-			d = s.reopen(spec, d)
+			d = s.reopen(spec, p.specs, d)
 			fresh = append(fresh, d)
 		}
 		next = append(next, d)
@@ -135,13 +136,17 @@ func (s *Set) find(spec Spec) *Device {
 
 // reopen is open for a reload, which can't be undone any more. A device that fails is shown with its error, and the
 // next reload tries it again.
-func (s *Set) reopen(spec Spec, old *Device) *Device {
-	d, err := s.open(spec, old)
+func (s *Set) reopen(spec Spec, all Specs, old *Device) *Device {
+	d, err := s.open(spec, all, old)
 	if err == nil {
 		return d
 	}
+	return &Device{Spec: spec, Parts: Unopened(spec.Name, transports.FaultUnplugged, err.Error()), failed: true}
+}
+
+// Unopened returns the parts of a device that only shows why it doesn't run.
+func Unopened(name, fault, why string) kind.Parts {
 	const unknownBars = -1
-	st := transports.GatewayState{Kind: "unopened", Bars: unknownBars, Fault: transports.FaultUnplugged, Why: err.Error()}
-	shown := kind.Shown{Name: spec.Name, Suffix: " (!)", State: func() transports.GatewayState { return st }}
-	return &Device{Spec: spec, Parts: kind.Parts{Shown: []kind.Shown{shown}}, failed: true}
+	st := transports.GatewayState{Kind: "unopened", Bars: unknownBars, Fault: fault, Why: why}
+	return kind.Parts{Shown: []kind.Shown{{Name: name, Suffix: " (!)", State: func() transports.GatewayState { return st }}}}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/kind"
@@ -25,9 +26,10 @@ type Device struct {
 	Parts kind.Parts
 
 	secrets [sha256.Size]byte
-	shownAs []string // its names among the gateways
-	failed  bool     // it passed a reload's trial, and still couldn't be opened
-	stop    func()   // returns when its jobs have ended; nil: they haven't begun
+	turn    time.Duration // what Host.Turn has said of its net
+	shownAs []string      // its names among the gateways
+	failed  bool          // it passed a reload's trial, and still couldn't be opened
+	stop    func()        // returns when its jobs have ended; nil: they haven't begun
 }
 
 // Set is a node's devices. The zero value has none, so parts that are opened earlier may keep a pointer to it.
@@ -57,7 +59,7 @@ func (s *Set) Open(kinds Kinds, specs Specs, host kind.Host, gateways Gateways) 
 	var list []*Device
 	defer func() { s.list.Store(&list) }()
 	for _, spec := range specs {
-		d, err := s.open(spec, nil)
+		d, err := s.open(spec, specs, nil)
 		if err != nil {
 			return spec.failure(err)
 		}
@@ -74,16 +76,16 @@ func (s *Set) Abandon() {
 	}
 }
 
-func (s *Set) hostFor(spec Spec) kind.Host {
+func (s *Set) hostFor(spec Spec, all Specs) kind.Host {
 	h := s.host
-	h.Key, h.Shared = spec.Kind.Key, s.shared[spec.Kind.Key]
+	h.Key, h.Shared, h.Turn = spec.Kind.Key, s.shared[spec.Kind.Key], all.Turn
 	return h
 }
 
 // open opens a device, and adds its gateways. old is the one that it replaces, or nil.
-func (s *Set) open(spec Spec, old *Device) (_ *Device, err error) {
-	d := &Device{Spec: spec, secrets: spec.secrets()}
-	if d.Parts, err = spec.Open(s.hostFor(spec)); err != nil {
+func (s *Set) open(spec Spec, all Specs, old *Device) (_ *Device, err error) {
+	d := &Device{Spec: spec, secrets: spec.secrets(), turn: all.Turn(spec.Net)}
+	if d.Parts, err = spec.Open(s.hostFor(spec, all)); err != nil {
 		return nil, err
 	}
 	if old != nil && !old.failed && d.Parts.Succeed != nil {

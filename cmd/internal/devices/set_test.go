@@ -125,6 +125,16 @@ func TestOnlyTheFirstModemOnAVoiceNetNeedsARestart(t *testing.T) {
 	both.reload(t, voice)
 }
 
+func TestARadioIsOpenedAnewWhenAModemJoinsItsNet(t *testing.T) {
+	var r rig
+	voice, modem := r.spec("voice", 1), r.spec("modem", 1)
+	voice.Net, modem.Net, modem.Turn = "hf", "hf", time.Minute
+	r.open(t, voice)
+	if got := r.reload(t, voice, modem); got != "[voice] [voice modem]" {
+		t.Errorf("stopped and started %s", got)
+	}
+}
+
 func TestAKindCannotTakeAKeyThatIsInUse(t *testing.T) {
 	type config struct{ Out struct{ Voice string } }
 	of := func(key string) kind.Kind {

@@ -1,6 +1,7 @@
 package yamlfile
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"reflect"
@@ -37,4 +38,30 @@ func walk(v reflect.Value, path string, tag reflect.StructTag, visit func(string
 	default:
 		visit(path, tag, v)
 	}
+}
+
+// Find returns the value of a struct's full key, such as "cameras.srt.listen". It is invalid if there is none.
+func Find(v reflect.Value, key string) reflect.Value {
+	if key == "" {
+		return v
+	} else if v.Kind() != reflect.Struct {
+		return reflect.Value{}
+	}
+	for name, section := range sectionsOf(v) {
+		if rest, within := strings.CutPrefix(key+".", name+"."); within {
+			return Find(reflect.ValueOf(section).Elem(), strings.TrimSuffix(rest, "."))
+		}
+	}
+	first, rest, _ := strings.Cut(key, ".")
+	for f, value := range v.Fields() {
+		name, option, _ := strings.Cut(f.Tag.Get("yaml"), ",")
+		if option == "inline" {
+			if found := Find(value, key); found.IsValid() {
+				return found
+			}
+		} else if name != "-" && f.IsExported() && cmp.Or(name, strings.ToLower(f.Name)) == first {
+			return Find(value, rest)
+		}
+	}
+	return reflect.Value{}
 }

@@ -256,7 +256,9 @@ const (
 	TAKTell   Type = 803 // state.ToldDrawing
 	TAKShow   Type = 804 // state.TAKItemsChange
 
-	RadioStun Type = 950 // state.Stun
+	RadioStun       Type = 950 // state.Stun
+	EquipmentSet    Type = 951 // state.Equipment
+	EquipmentRemove Type = 952 // state.IDKey
 
 	StreamKeyAdd    Type = 865 // state.StreamKey
 	StreamKeyRevoke Type = 866 // state.IDKey

@@ -167,7 +167,7 @@ func tablesWithoutNumbers() []kv.Table {
 		table.Arrival, table.Carried, table.MissedCall,
 		table.FileTime, table.FileRef, table.ConferenceTime, table.Attendees, table.EntryTime, table.IncidentTime, table.IncidentOpen, table.IncidentItems,
 		table.RunTime, table.ExerciseTime, table.AnnotationDeleted, table.NoticeTime, table.Release, table.Checkup, table.Login, table.ProgramKey,
-		table.HandOut, table.Timeline, table.Outage, table.OrderDue, table.Stun,
+		table.HandOut, table.Timeline, table.Outage, table.OrderDue, table.Stun, table.Equipment,
 	)
 }
 

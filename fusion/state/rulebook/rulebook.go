@@ -89,6 +89,7 @@ var Current = apply.NewMachine(
 	apply.CopySubject(),
 	sites.KeyContactsSubject(),
 	apps.StreamKeySubject(),
+	apps.EquipmentSubject(),
 	sites.EnvelopeSubject(),
 	sites.NetKeySubject(),
 	migrate.Subject(),

@@ -263,6 +263,9 @@ const RadioOwner kv.Table = 0x9D
 // Stun: Radio.Key → Stun.
 const Stun kv.Table = 0x9E
 
+// Equipment: "e", ID → Equipment; "s" → ID of the last change.
+const Equipment kv.Table = 0x9F
+
 // FileSketch has the sketches of our attachments that are owed, or can't be made: see file_sketch.go.
 const FileSketch kv.Table = 0x9C
 

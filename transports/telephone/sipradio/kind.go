@@ -19,6 +19,7 @@ func Kind() kind.Kind {
 		Key: "sip_radios", Noun: "SIP radio gateway",
 		Gateways: kind.Names{gatewayKind: problem.Say("SIP 电台网关", "SIP radio gateway")},
 		Traits:   map[string]kind.Traits{gatewayKind: {AnyNode: true}},
+		Forms:    forms(),
 		Settings: kind.Section(nil, describe),
 	}
 }

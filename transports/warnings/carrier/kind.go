@@ -18,6 +18,7 @@ func Kind() kind.Kind {
 		Settings: kind.List(func(s Settings, _ kind.Node) (kind.Device, error) {
 			return kind.Device{Name: s.Name, Open: s.open, Texts: true}, s.Check()
 		}),
+		Forms:  forms(),
 		Shared: func(h kind.Host) any { return kind.NewReportExchange[Report](h.Topics, "carrier reports") },
 	}
 }

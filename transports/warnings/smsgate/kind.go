@@ -20,6 +20,7 @@ func Kind() kind.Kind {
 		Gateways: kind.Names{"sms_gateway": problem.Say("短信网关", "SMS gateway")},
 		Traits:   map[string]kind.Traits{"sms_gateway": kind.SMSGateway()},
 		Settings: kind.List(describe),
+		Forms:    forms(),
 		Shared:   func(h kind.Host) any { return kind.NewReportExchange[Report](h.Topics, "sms reports") },
 	}
 }

@@ -12,6 +12,7 @@ import ObjectTab from './ObjectTab.vue'
 import Sheets from './Sheets.vue'
 import BaseMapsTab from '../basemaps/BaseMapsTab.vue'
 import EmblemTab from '../emblem/EmblemTab.vue'
+import EquipmentTab from '../equipment/EquipmentTab.vue'
 import ImportTab from '../imports/ImportTab.vue'
 import { useImports } from '../imports/store'
 import { ask } from '../ui/ask'
@@ -48,7 +49,7 @@ async function discardSheets(): Promise<void> {
 }
 const tabs = computed(() => [
   ...kinds.filter((k) => session.has(k.right)).map((k) => k.id),
-  ...(session.has('admin_objects') ? ['members', 'reports', 'basemaps', 'emblem'] : []),
+  ...(session.has('admin_objects') ? ['members', 'equipment', 'reports', 'basemaps', 'emblem'] : []),
   'import',
   ...(session.has('admin_users') ? ['screens', 'program_keys', 'tak', 'security'] : []),
 ])
@@ -78,6 +79,7 @@ const kind = computed(() => kinds.find((k) => k.id === shown.value))
     <Sheets v-if="tab === 'sheets'" :list="sheets.list" @done="discardSheets" />
     <ImportTab v-else-if="shown === 'import'" />
     <MembersTab v-else-if="shown === 'members'" />
+    <EquipmentTab v-else-if="shown === 'equipment'" />
     <RulesTab v-else-if="shown === 'reports'" />
     <BaseMapsTab v-else-if="shown === 'basemaps'" />
     <EmblemTab v-else-if="shown === 'emblem'" />

@@ -14,7 +14,7 @@ export const kinds = {
   records: 'replay,download,export,object,record_pictures,keep_pictures,audit,timeline,track',
   cameras: 'steer,preset,stream_key,pictures,player_ticket,player_ticket_end',
   plans: 'plan,step,exercise,review,checkup',
-  site: 'site,node,peer,message.refuted,partner,restore,layer,map,situation',
+  site: 'site,node,equipment,peer,message.refuted,partner,restore,layer,map,situation',
 } as const
 
 const { t, te } = i18n.global

@@ -9,7 +9,7 @@ import { now, span, stamp } from '../ui/time'
 import type { GatewayChannel, GatewayState } from '../wire/types'
 import { bad, level } from './condition'
 import StationTable from './StationTable.vue'
-import { adviceOf, peerWordsOf, whyOf } from './why'
+import { adviceOf, explainWhy, whyOf } from './why'
 
 /** The server puts this before the reason for which a message couldn't leave. */
 const SEND_ERROR_PREFIX = 'a message: '
@@ -29,17 +29,11 @@ const adviceKey = computed(() => {
   const own = `${g.value.kind}_${g.value.fault}`
   return te(`gateways.todo.${own}`) ? own : adviceOf(g.value.kind, g.value.fault!)
 })
-function explainError(error: string): string {
-  const words = peerWordsOf(error)
-  if (words) return t('gateways.why.peer_said', { words })
-  const key = whyOf(error)
-  return key ? t(`gateways.why.${key}`) : error
-}
 /** The details that the gateway reports. A send error is left out if the fault above already shows it. */
 const facts = computed(() => g.value.facts.filter((f) => f.value !== SEND_ERROR_PREFIX + g.value.why)
   .map(({ name, value }) => ({ name, value: name === 'can' ? verbsIn(value) : explainFact(value) })))
 const explainFact = (value: string) =>
-  (value.startsWith(SEND_ERROR_PREFIX) ? explainError(value.slice(SEND_ERROR_PREFIX.length)) : value)
+  (value.startsWith(SEND_ERROR_PREFIX) ? explainWhy(value.slice(SEND_ERROR_PREFIX.length)) : value)
 const verbsIn = (can: string) => can.split(' ').map((v) => (te(`radios.verb.${v}`) ? t(`radios.verb.${v}`) : v)).join(' · ')
 /** A long fact gets a row of its own, so that a telephone number isn't broken. */
 const wide = (value: string) => value.length > 16
@@ -72,7 +66,7 @@ function idleText(c: GatewayChannel): string {
     </header>
     <p v-if="g.fault" class="why">
       <b>{{ translate('todo', adviceKey) }}</b>
-      <small v-if="g.why" :title="g.why">{{ explainError(g.why) }}</small>
+      <small v-if="g.why" :title="g.why">{{ explainWhy(g.why) }}</small>
     </p>
     <p class="where">
       <span class="dim">{{ $t('gateways.port') }}</span> <b class="num">{{ g.port || '–' }}</b>

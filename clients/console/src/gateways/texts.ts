@@ -19,7 +19,7 @@ export const zh = {
   gateways: {
     title: '网关与设备',
     reload: reload.zh,
-    none: '没有接入电台、北斗终端、卫星电话等设备。由运维在服务器配置中添加。',
+    none: '没有接入电台、北斗终端、卫星电话等设备。系统管理员可在“管理 → 接入设备”中添加。',
     untried: '未证实：启动后还没发送过', idle: '未在使用',
     up: '工作正常', down: '未工作', port: '接在', signal: '信号', bars: '信号 {n} 格，共 5 格',
     sends: '正在发射：{name}', not_heard: '组内听不到：{why}', no_speech: '此信道现在不能通话',
@@ -147,7 +147,7 @@ export const en: typeof zh = {
   gateways: {
     title: 'Gateways and devices',
     reload: reload.en,
-    none: 'No radio, Beidou terminal or satellite phone is configured on the servers.',
+    none: 'No radio, Beidou terminal or satellite phone is set up. Add them under Admin → Devices.',
     untried: 'Untested: nothing sent since the start', idle: 'not in use',
     up: 'working', down: 'down', port: 'at', signal: 'signal', bars: 'signal {n} of 5',
     sends: 'on the air: {name}', not_heard: 'not heard by the group: {why}', no_speech: 'no speech on this channel now',

@@ -1,3 +1,4 @@
+import { i18n } from '../i18n'
 import { traitsOf } from '../wire/kinds'
 
 /** Messages from devices and drivers, with the keys under gateways.why. Specific patterns come first. */
@@ -85,3 +86,12 @@ const quoted = /^\S+ (?:refused: |answered: |answered (?=\d{3} )|refused the pac
 
 /** The other system's own words within a message, such as an operator's reason for a refusal. */
 export const peerWordsOf = (message = ''): string | undefined => quoted.exec(message)?.[1]
+
+/** A gateway's message in the page's language, if it is a known one. */
+export function explainWhy(message: string): string {
+  const { t } = i18n.global
+  const words = peerWordsOf(message)
+  if (words) return t('gateways.why.peer_said', { words })
+  const key = whyOf(message)
+  return key ? t(`gateways.why.${key}`) : message
+}

@@ -3,15 +3,15 @@ import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useLink } from '../session/link'
 import { useStatus } from '../status/store'
-import { useSettings } from '../ui/settings'
+import { say } from '../ui/phrase'
 import { stamp } from '../ui/time'
 import { get } from '../wire/http'
-import type { List, Phrase, Problem } from '../wire/types'
+import type { List, Problem } from '../wire/types'
 import { maintains, remedyOf } from './address'
 import { guideFor } from './guides'
 
 /** The site's problems, read again with each status. Those with the same cause and remedy share an entry. */
-const [status, link, settings] = [useStatus(), useLink(), useSettings()]
+const [status, link] = [useStatus(), useLink()]
 const { t } = useI18n()
 const list = ref<Problem[]>()
 const failed = ref(false)
@@ -29,7 +29,6 @@ const causes = computed(() => {
   }
   return byCause
 })
-const say = (p: Phrase) => (settings.locale === 'en' ? p.en : p.zh)
 const whatOf = (p: Problem) => (p.kind === 'upgrade_waits' && !maintains() ? t('problems.kind.upgrade_waits') : say(p.what))
 </script>
 

@@ -1077,6 +1077,97 @@ export interface EntryRequest {
   corrects?: ID
 }
 
+/** wire.Equipment */
+export interface Equipment {
+  id: ID
+  form: string
+  name: string
+  node?: string
+  settings: Record<string, unknown>
+  secrets?: string[]
+  revision: number
+  by: string
+  at: number
+}
+
+/** wire.EquipmentChange */
+export interface EquipmentChange {
+  form: string
+  settings: Record<string, unknown>
+  secrets?: Record<string, string>
+  revision: number
+}
+
+/** wire.EquipmentChoice */
+export interface EquipmentChoice {
+  value: string
+  label: Phrase
+  then?: 'serial_port' | 'host_port'
+}
+
+/** wire.EquipmentField */
+export interface EquipmentField {
+  key: string
+  label: Phrase
+  hint?: Phrase
+  example?: string
+  type:
+    | 'text'
+    | 'number'
+    | 'duration'
+    | 'switch'
+    | 'pairs'
+    | 'table'
+    | 'unit'
+    | 'group'
+    | 'position'
+    | 'site'
+    | 'sound'
+    | 'secret'
+    | 'certificates'
+  list?: boolean
+  choices?: EquipmentChoice[]
+  columns?: EquipmentField[]
+  required?: boolean
+  rare?: boolean
+}
+
+/** wire.EquipmentFinding */
+export interface EquipmentFinding {
+  name: string
+  value: string
+  good: boolean
+  advice?: string
+}
+
+/** wire.EquipmentForm */
+export interface EquipmentForm {
+  key: string
+  title: Phrase
+  hint?: Phrase
+  one_node?: boolean
+  single?: boolean
+  fields: EquipmentField[]
+}
+
+/** wire.EquipmentState */
+export interface EquipmentState {
+  id?: ID
+  revision?: number
+  form: string
+  name: string
+  state?: string
+  fault?: string
+  why?: string
+  testable?: boolean
+}
+
+/** wire.EquipmentTest */
+export interface EquipmentTest {
+  name: string
+  transmit?: boolean
+}
+
 /** state.Event. It has no data if its object is gone. */
 export type Event = {
   [T in keyof EventObjects]: { seq: number; at: number; type: T; key: string; gone?: boolean; data?: EventObjects[T] }
@@ -2403,6 +2494,16 @@ export interface Node {
   console?: string
   media?: string[]
   revision: number
+}
+
+/** wire.NodeEquipment */
+export interface NodeEquipment {
+  node: string
+  devices: EquipmentState[]
+  waiting?: string[]
+  error?: string
+  ports: string[]
+  sounds: string[]
 }
 
 /** wire.NodeInfo */
