@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/cmd/internal/cmdline"
+	"github.com/guantong-net/guantong/cmd/internal/devices"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/nodes/pki"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -104,7 +105,8 @@ func (s *siteEnrolment) card() (pki.Card, ed25519.PrivateKey, error) {
 			card.Addresses = append(card.Addresses, n.Address)
 		}
 	}
-	card.Addresses = append(card.Addresses, s.cfg.Devices().Announced()...)
+	isDialled := func(d devices.Spec) bool { return !d.LearnsPeers }
+	card.Addresses = append(card.Addresses, s.links.equipment.present().Devices().Where(isDialled).Announced()...)
 	return card, key, nil
 }
 

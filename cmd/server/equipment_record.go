@@ -3,6 +3,7 @@ package server
 import (
 	"cmp"
 	"context"
+	"reflect"
 	"slices"
 
 	"github.com/guantong-net/guantong/clients/wire"
@@ -19,6 +20,8 @@ type recorded struct {
 	stamp   fusion.ID // see state.View.EquipmentStamp
 	all     []state.Equipment
 	leftOut map[fusion.ID]string // those that this node can't run, with the reason
+
+	relatives []kind.Relative
 }
 
 func (r recorded) working() []state.Equipment {
@@ -40,14 +43,22 @@ func (r recorded) placeholders() (list devices.Specs) {
 // devicesInForce is what a node runs, and why it doesn't run what the record has now.
 type devicesInForce struct {
 	recorded
-	inFile   []wire.EquipmentState
-	waitsFor []string
-	failure  string
+	inFile      []wire.EquipmentState
+	announced   []string // for the other sites
+	learnsPeers bool
+	waitsFor    []string
+	failure     string
+}
+
+func (r *reloader) putInForce(file, all config.Config, x recorded) {
+	specs := all.Devices()
+	r.inForce.Store(&devicesInForce{recorded: x, inFile: r.devicesOf(file), announced: specs.Announced(),
+		learnsPeers: slices.ContainsFunc(specs, func(d devices.Spec) bool { return d.LearnsPeers })})
 }
 
 // openRecorded adds the record's devices to those of the file, before anything runs.
 func (s *equipment) openRecorded(ctx context.Context) error {
-	s.reloader.inForce.Store(&devicesInForce{inFile: s.reloader.devicesOf(s.cfg)})
+	s.reloader.putInForce(s.cfg, s.cfg, recorded{})
 	s.reloader.followRecord(ctx)
 	return nil
 }
@@ -59,7 +70,8 @@ func (r *reloader) followRecord(ctx context.Context) {
 	now := *r.inForce.Load()
 	stamp, err := state.Look(r.equipment.node, (*state.View).EquipmentStamp)
 	isPutOff := stamp == r.putOff.recorded.stamp && len(r.putOff.devices.WaitsFor()) > 0
-	if err != nil || stamp == now.stamp || isPutOff || r.equipment.rehearsal {
+	isSame := stamp == now.stamp && (!now.learnsPeers || reflect.DeepEqual(r.relatives(), now.relatives))
+	if err != nil || isSame || isPutOff || r.equipment.rehearsal {
 		return
 	}
 	plan, err := r.plan(r.file())
@@ -89,8 +101,29 @@ func (r *reloader) readRecord() (x recorded, err error) {
 		return err
 	})
 	here := r.equipment.cfg.Node
+	x.relatives = r.relatives()
 	x.all = r.inOrder(slices.DeleteFunc(x.all, func(e state.Equipment) bool { return cmp.Or(e.Node, here) != here }))
 	return x, err
+}
+
+// relativesOf lists the parent and the children whose devices have announced something.
+func relativesOf(v *state.View) (list []kind.Relative, _ error) {
+	site, err1 := v.Site()
+	place, err2 := v.Place()
+	peers, err3 := v.Peers()
+	for _, p := range peers {
+		if !p.Enrolled() || p.Site.Terminal() || (p.Site != place.Parent && p.Parent != site.Number) {
+			continue
+		}
+		if announced, _ := v.Dishes(p.Site); len(announced) == 0 {
+			continue
+		} else if r := (kind.Relative{Site: p.Site, Announced: announced}); p.Site == place.Parent {
+			list = slices.Insert(list, 0, r)
+		} else {
+			list = append(list, r)
+		}
+	}
+	return list, cmp.Or(err1, err2, err3)
 }
 
 // inOrder puts a device after those that it may name, and else the oldest first.

@@ -3,6 +3,7 @@ package server
 import (
 	"encoding/json"
 	"fmt"
+	"net"
 	"net/http"
 	"path/filepath"
 	"slices"
@@ -16,6 +17,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/warning"
 	"github.com/guantong-net/guantong/testbed/fake/outside"
+	"github.com/guantong-net/guantong/testbed/peer"
 )
 
 const pageSecret = outside.Token
@@ -154,4 +156,42 @@ func TestDevicesOfThePageAndOfTheFileGoTogetherAndOutliveARestore(t *testing.T) 
 	s.node, s.admin = spare, spare.Session.Load()
 	s.awaitEquipment(spare, "page", "sms", "外线")
 	s.checkWarningGoesBy(sms)
+}
+
+// deviceServer offers a Beidou terminal as a serial device server does.
+func deviceServer(t *testing.T, terminal *peer.BeidouTerminal) (address string) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	noError(t, err)
+	t.Cleanup(func() { _ = l.Close() })
+	go func() {
+		for conn, err := l.Accept(); err == nil; conn, err = l.Accept() {
+			_ = terminal.Serve(conn) // until the server closes its end
+			_ = conn.Close()
+		}
+	}()
+	return "tcp://" + l.Addr().String()
+}
+
+func TestEachSiteGivesOnlyItsOwnHalfOfASpareLink(t *testing.T) {
+	t.Parallel()
+	county, sky := newRealSite(t), peer.NewBeidouSky(peer.BeidouSkyConfig{})
+	county.StartFirstNode()
+	placeSite(county, "510181")
+	sites := []*realSite{county, townshipOf(county, 7)}
+	for i, site := range sites {
+		n, dish := site.Nodes[0], freeAddress(t, "udp")
+		card := peer.BeidouCard{Number: uint32(242281 + i), Generation: 2, Period: time.Second, Level: 3, Bits: 628}
+		noError(t, setUp(n, t, n.ID, "vsat", 0, fmt.Sprintf(`"listen":%[1]q,"announce":%[1]q`, dish), ``))
+		noError(t, setUp(n, t, n.ID, "beidou", 0,
+			fmt.Sprintf(`"name":"北斗","port":%q,"card":%d`, deviceServer(t, sky.Terminal(card)), card.Number), ``))
+	}
+	for _, site := range sites {
+		site.Until(2*time.Minute, "both spare links", func() bool {
+			return slices.ContainsFunc(site.sites(site.Nodes[0]), func(other wire.SiteState) bool {
+				spare := slices.DeleteFunc(other.Links, func(l wire.SiteLink) bool { return l.Down != 0 || l.Bearer == "internet" })
+				return len(spare) == 2
+			})
+		})
+		(&gatewayScene{realSite: site}).awaitEquipment(site.Nodes[0], "vsat works", "北斗")
+	}
 }

@@ -22,10 +22,11 @@ func (s *siteLinks) announcePlace(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	reach := state.Reach{Node: s.cfg.Node, Box: box.PublicKey().Bytes(), Dishes: s.cfg.Devices().Announced()}
+	reach := state.Reach{Node: s.cfg.Node, Box: box.PublicKey().Bytes()}
 	herald := queue.NewHerald(s.cfg.Site.Number, op.Key(key))
 	peers := cachedView(s.node, (*state.View).Peers)
 	for now := range jobs.Every(ctx, time.Second) {
+		reach.Dishes = s.equipment.reloader.inForce.Load().announced
 		if due, _ := state.Find(s.node, (*state.View).ReachDue, reach); due {
 			_ = s.node.Write(ctx, command.ReachSet, fusion.ID{}, reach) // it stays due until it is written
 		}

@@ -21,6 +21,7 @@ import (
 	"github.com/guantong-net/guantong/cmd/internal/support"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/transports/kind"
 )
 
 // reloader reads the configuration again, and follows the devices of the record. It implements api.Reloader.
@@ -29,8 +30,9 @@ type reloader struct {
 	source    *reloadSource
 	requests  chan reloadRequest
 
-	forms   forms.Forms
-	inForce atomic.Pointer[devicesInForce]
+	forms     forms.Forms
+	relatives func() []kind.Relative
+	inForce   atomic.Pointer[devicesInForce]
 
 	busy    sync.Mutex // while a plan is made or carried out
 	secrets forms.SecretFiles
@@ -53,6 +55,7 @@ type waitingReload struct {
 
 func newReloader(s *equipment) (r *reloader, err error) {
 	r = &reloader{equipment: s, source: cmp.Or(s.reloads, &reloadSource{}), requests: make(chan reloadRequest)}
+	r.relatives = cachedViewFor(3*time.Second, s.node, relativesOf)
 	r.inForce.Store(new(devicesInForce))
 	r.forms, err = forms.New(s.cfg.Program.Forms(), s.cfg)
 	return r, err

@@ -66,6 +66,7 @@ const maxLeftOutReason = 300 // octets
 func (r *reloader) planWith(file config.Config, x recorded) (p reloadPlan, err error) {
 	s := r.equipment
 	p.file, p.recorded = file, x
+	file.Relatives = x.relatives
 	p.cfg, err = file.Edited(func(c reflect.Value) error {
 		for _, device := range x.working() {
 			if form, _ := r.forms.Of(device.Form); form.Device != "" && slices.Contains(s.specs(file).Names(), form.Device) {
@@ -99,7 +100,7 @@ func (r *reloader) apply(ctx context.Context, p reloadPlan) []wire.ReloadChange 
 	stopped, started := s.devices.Apply(p.devices)
 	p.setTrunks(ctx)
 	s.useDevices(p.cfg)
-	r.inForce.Store(&devicesInForce{recorded: p.recorded, inFile: r.devicesOf(p.file)})
+	r.putInForce(p.file, p.cfg, p.recorded)
 	r.secrets.KeepOnly(p.recorded.all)
 	return changesOf(stopped, started)
 }

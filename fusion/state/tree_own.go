@@ -159,7 +159,7 @@ type Reach struct {
 	Dishes []string `json:"dishes,omitempty"`
 }
 
-// ValidDishes checks a list of dishes: the addresses of satellite ports.
+// ValidDishes checks a list of dishes: the addresses of satellite ports and Beidou cards.
 func ValidDishes(list []string) bool {
 	return len(list) <= MaxAddresses && !slices.ContainsFunc(list, func(a string) bool { return !Printable(a, MaxName) })
 }

@@ -11,7 +11,10 @@ func forms() []kind.Form {
 	return []kind.Form{{Title: problem.Say("北斗终端", "Beidou terminal"), OneNode: true,
 		Hint: problem.Say("人员的北斗手持机卡号在通讯录中登记。", "The cards of people's handsets are in the address book."),
 		Fields: slices.Concat(kind.CommonFields("name", "port", "baud"), []kind.Field{
-			kind.Ask("peers", "其他站点和野外终端的卡号", "Cards of other sites and field terminals").Table(
+			kind.Ask("card", "本终端的卡号", "Its card's number").
+				Say("上下级站点都填了自己的卡号，就会互相得知，不用再填对方的。",
+					"A parent and a child that both give theirs learn each other's."),
+			kind.Ask("peers", "其他站点和野外终端的卡号", "Cards of further sites and field terminals").Seldom().Table(
 				kind.CommonField("site"), kind.Ask("unit", "或野外终端", "Or field terminal"),
 				kind.Ask("card", "卡号", "Card").Must(), kind.Ask("subordinate", "是本卡的下属卡", "It is subordinate to ours")),
 			kind.Ask("bits", "每条报文的比特数", "Bits in a message").Seldom().

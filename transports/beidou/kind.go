@@ -47,13 +47,17 @@ func describeAll(list []Settings, n kind.Node) ([]kind.Device, error) {
 		if s.Handsets.Systems = []string{s.Name}; s.Name == list[0].Name { // a second terminal would send all again
 			s.Handsets.Systems = append(s.Handsets.Systems, state.BeidouSystem)
 		}
+		var announce []string
+		if s.Card != 0 {
+			s, announce = s.withRelatives(n.Relatives, list), []string{scheme + s.Card.String()}
+		}
 		d := kind.Device{Name: s.Name, Settings: s, Open: s.open, Texts: true, Handsets: s.Handsets, Codec2: true,
-			TellsTime: true}
+			TellsTime: true, Announce: announce, LearnsPeers: s.Card != 0}
 		for _, p := range s.Peers {
 			d.Neighbours = append(d.Neighbours, kind.Neighbour{Site: p.site(), Address: p.Card.String()})
 		}
 		err := errors.Join(s.Device.Config().Check(), s.Check(n.Site, cards))
-		if len(s.Peers) > 0 && !n.OtherSites {
+		if (len(s.Peers) > 0 || s.Card != 0) && !n.OtherSites {
 			err = errors.Join(err, kind.ErrNeedsNodePort)
 		}
 		return d, err

@@ -7,15 +7,18 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify/handset"
+	"github.com/guantong-net/guantong/transports/kind"
 	"github.com/guantong-net/guantong/transports/serial"
 )
 
 // Settings are a terminal in the configuration file.
 type Settings struct {
 	serial.Device `yaml:",inline"`
+	Card          Number             `yaml:"card"`         // our own, which the parent and the children then learn; may be 0
 	Bits          int                `yaml:"bits"`         // size of a message; 0: as the terminal reports
 	Frequency     int                `yaml:"frequency"`    // number of the BDS-3 uplink frequency; 0: the default
 	PayloadLast   bool               `yaml:"payload_last"` // see Dialect.PayloadLast
@@ -39,6 +42,30 @@ type peerSettings struct {
 }
 
 func (p peerSettings) site() fusion.Site { return cmp.Or(p.Site, p.Unit.Terminal()) }
+
+// scheme marks a card's number among the addresses that a site announces.
+const scheme = "beidou://"
+
+// withRelatives adds the first card of each relative. A site or a card that is listed already stays as it is.
+func (s Settings) withRelatives(relatives []kind.Relative, listed []Settings) Settings {
+	taken := []peerSettings{{Card: s.Broadcast}}
+	for _, terminal := range listed {
+		taken = slices.Concat(taken, terminal.Peers, []peerSettings{{Card: terminal.Card}})
+	}
+	s.Peers = slices.Clone(s.Peers)
+	for _, r := range relatives {
+		for _, address := range r.Announced {
+			digits, isCard := strings.CutPrefix(address, scheme)
+			card, err := strconv.ParseUint(digits, 10, 32)
+			peer := peerSettings{Site: r.Site, Card: Number(card)}
+			clashes := func(p peerSettings) bool { return p.Card == peer.Card || p.Site == peer.Site }
+			if isCard && err == nil && card != 0 && !slices.ContainsFunc(taken, clashes) {
+				s.Peers, taken = append(s.Peers, peer), append(taken, peer)
+			}
+		}
+	}
+	return s
+}
 
 // Check reports invalid settings of a terminal at a site. It adds the peers' cards to cards, which has those of
 // the site's other terminals.
@@ -91,6 +118,6 @@ func (s Settings) Config() Config {
 	}
 	listed := s.Handsets.Owners(nil)
 	c.IsHandset = func(card Number) bool { return listed.Unit(card.String()) != 0 }
-	c.Profile, c.Broadcast, c.Clear = s.Envelope, s.Broadcast, s.Unencrypted
+	c.Profile, c.Broadcast, c.Clear, c.Announced = s.Envelope, s.Broadcast, s.Unencrypted, s.Card
 	return c
 }

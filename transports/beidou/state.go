@@ -87,6 +87,8 @@ func (t *Terminal) faultWhileReady(s Status) (fault, why string) {
 	switch {
 	case s.Unsent >= unsentIsFault:
 		return transports.FaultNotSent, ""
+	case t.cfg.Announced != 0 && t.cfg.Announced != s.Card.Number:
+		return transports.FaultMisconfigured, "other sites are told another card than the terminal has: correct card"
 	case s.Card.Guessed && s.Card.Generation == 2:
 		return transports.FaultMisconfigured,
 			"the card's level is unknown in the sentences of BDS-2: switch the terminal to those of BDS-3, or set bits"

@@ -30,6 +30,8 @@ type Config struct {
 	// Peers are the cards of our other sites and field terminals. Their messages in the coding Code are
 	// packets of the relay, and Bearer makes links to them.
 	Peers []Peer
+	// Announced is the card that other sites were told to write to; 0: none.
+	Announced Number
 	// Broadcast is the address at which a command card reaches all its subordinate cards (通播);
 	// 0: the one that the card reports.
 	Broadcast Number

@@ -35,7 +35,9 @@ type Device struct {
 	// Dials reports whether its Bearer dials an address of an enrolled site. The checkup then expects a link.
 	Dials    func(address string) bool
 	Announce []string // its own addresses, with their scheme, for other sites
-	Modem    string   // names its Bearer's hardware if each node has its own; else any node's link serves the site
+	// LearnsPeers says that it is described anew when Node.Relatives change.
+	LearnsPeers bool
+	Modem       string // names its Bearer's hardware if each node has its own; else any node's link serves the site
 
 	Net  string        // the radio net whose frequency it uses
 	Turn time.Duration // how long it may keep Net for data: see Host.Turn

@@ -47,6 +47,15 @@ type Node struct {
 
 	Mobiles []string    // the modems that also text mobile telephones: warnings_out.modems
 	Home    fusion.Site // a field terminal's site
+
+	// Relatives are the parent, and then the children. They are known only if a device has LearnsPeers.
+	Relatives []Relative
+}
+
+// Relative is a site next to this one in the tree, with the Announce of its devices.
+type Relative struct {
+	Site      fusion.Site
+	Announced []string
 }
 
 // ErrNeedsNodePort rejects a bearer on a node without Node.OtherSites.

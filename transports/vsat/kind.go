@@ -2,19 +2,21 @@ package vsat
 
 import (
 	"errors"
-	"fmt"
-	"net"
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion/duty/problem"
+	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/kind"
 )
 
 // Kind declares a node's satellite modem.
 func Kind() kind.Kind {
 	return kind.Kind{
-		Key: "vsat", Noun: "satellite modem", Restart: true,
+		Key: "vsat", Noun: "satellite modem",
 		Bearers:  kind.Names{Name: problem.Say("卫星 VSAT", "satellite VSAT")},
+		Gateways: kind.Names{Name: problem.Say("卫星站", "satellite modem")},
+		Traits:   map[string]kind.Traits{Name: {ListenFault: transports.FaultUnplugged}},
+		Forms:    forms(),
 		Settings: kind.Section(Settings{}, Settings.describe),
 	}
 }
@@ -36,21 +38,10 @@ func (s Settings) open(h kind.Host) (kind.Parts, error) {
 	if !h.OtherSites {
 		return kind.Parts{}, nil
 	}
-	addr, err := net.ResolveUDPAddr("udp", s.Listen)
-	if err != nil {
-		return kind.Parts{}, fmt.Errorf("vsat.listen: %w", err)
-	}
-	conn, err := net.ListenUDP("udp", addr)
-	if err != nil {
-		return kind.Parts{}, fmt.Errorf("vsat.listen: %w", err)
-	}
-	const bufferSize = 1 << 20 // holds packets that arrive while this process waits for a CPU
-	if err := errors.Join(conn.SetReadBuffer(bufferSize), conn.SetWriteBuffer(bufferSize/4)); err != nil {
-		h.Log.Warn("the satellite's socket keeps its usual buffers", "error", err)
-	}
 	c := s.Config
 	c.Self, c.Certificate, c.Peers = h.Sites.Self, h.Sites.Certificate, h.Sites.Peers(Scheme)
 	c.Admit, c.Failed, c.Log = h.Sites.Admit, h.Sites.Failed(Name), h.Log
-	b := New(c, conn)
-	return kind.Parts{Bearer: b, Metrics: b.metrics(), Close: func() { _ = conn.Close() }}, nil
+	m := &modem{listen: s.Listen}
+	m.Bearer = New(c, &m.socket)
+	return kind.Parts{Bearer: m, Metrics: m.metrics(), Shown: []kind.Shown{{Name: Name, Suffix: " (modem)", State: m.state}}}, nil
 }

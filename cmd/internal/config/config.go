@@ -19,6 +19,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/plan"
 	"github.com/guantong-net/guantong/fusion/relay"
 	"github.com/guantong-net/guantong/fusion/switchboard"
+	"github.com/guantong-net/guantong/transports/kind"
 	"github.com/guantong-net/guantong/transports/telephone"
 )
 
@@ -63,6 +64,8 @@ type Config struct {
 	Sections yamlfile.Sections `yaml:"-"` // those of the kinds of transports: see Program.AllKinds
 
 	ExpectPrograms bool `yaml:"expect_programs"` // a missing optional program is a fault
+
+	Relatives []kind.Relative `yaml:"-"` // from the record
 
 	Path    string  `yaml:"-"` // the file that was read; empty: none
 	Program Program `yaml:"-"` // the program that read it

@@ -14,7 +14,7 @@ import (
 // ForKinds returns what the kinds of transports know about this node.
 func (c Config) ForKinds() kind.Node {
 	return kind.Node{Site: c.Site.Number, Name: c.Node, Data: c.Data, OtherSites: c.Nodes.Listen != "",
-		Mobiles: c.WarningsOut.Modems}
+		Mobiles: c.WarningsOut.Modems, Relatives: c.Relatives}
 }
 
 // Devices lists what the kinds' sections describe.

@@ -25,6 +25,7 @@ const known: [RegExp, string][] = [
   [/^the system has told this card/, 'silenced'], [/^the terminal is set to radio silence/, 'radio_silence'], [/^no beam is locked/, 'no_beam'],
   [/^the terminal's battery/, 'battery'],
   [/^the card's level is unknown in/, 'old_sentences'], [/^the card's level is unknown/, 'level_unknown'],
+  [/^other sites are told another card/, 'other_card'],
   [/^the card reports no broadcast/, 'no_broadcast_address'], [/^the radio modem is silent/, 'modem_silent'],
   [/^the radio modem refuses the call sign/, 'call_refused'], [/^frames arrive as KISS type/, 'kiss_type'],
   [/^frames of \S+ arrive cut/, 'frames_cut'],
