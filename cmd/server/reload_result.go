@@ -59,7 +59,7 @@ func (s *equipment) conditionOf(gw transports.Gateway) (condition, fault, why st
 	switch {
 	case st.Fault != "" && st.Why != "": // a modem has a fault without a cause until its port was tried
 		return "faulty", st.Fault, st.Why
-	case st.Up && s.hasAnswered(gw, st):
+	case st.Up && !st.Idle && s.hasAnswered(gw, st):
 		return "works", "", ""
 	}
 	return "untried", "", ""

@@ -9,7 +9,7 @@ import { now, span, stamp } from '../ui/time'
 import type { GatewayChannel, GatewayState } from '../wire/types'
 import { bad, level } from './condition'
 import StationTable from './StationTable.vue'
-import { adviceOf, explainWhy, whyOf } from './why'
+import { adviceOf, explainWhy } from './why'
 
 /** The server puts this before the reason for which a message couldn't leave. */
 const SEND_ERROR_PREFIX = 'a message: '
