@@ -3,7 +3,7 @@ package fusion
 import "slices"
 
 // Role is what a user may do at a place and below it. System, security and audit administration exclude
-// one another (三员分立), except for the first administrator of a trial node.
+// one another (三员分立), except at a trial site and at a township with one administrator.
 type Role string
 
 // The roles.

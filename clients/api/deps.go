@@ -183,6 +183,8 @@ type Deps struct {
 	Ready         func() error               // gives nil when the node can serve
 	Equipment     Equipment                  // nil: no device can be set up
 	Reloader      Reloader                   // nil: the configuration can't be reloaded
+	JoinCodes     JoinCodes                  // nil: the site makes none
+	FirstPage     FirstPage                  // nil: the server takes no code
 	// Partners takes what partners send, and PartnerLinks has the links to their sites.
 	Partners     *partner.Gate
 	PartnerLinks *partnerlink.Links

@@ -39,7 +39,7 @@ var tags = []tag{
 	{"Situation", "The situation screen.", "situation"},
 	{"Partners", "Other organisations, and what is disclosed to them.", "partners partner disclosures"},
 	{"Sites", "This site, other sites, and the links between them.", "site nameplate sites site-contacts network " +
-		"thin-line ways contents"},
+		"thin-line ways contents join-codes first-page sharings"},
 	{"Operation", "Health, problems and the audit log.", "status nodes gateways problems checkups audit healthz " +
 		"readyz metrics openapi.yaml"},
 }

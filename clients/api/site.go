@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
@@ -23,6 +24,8 @@ func (s *siteRoutes) subject() subject {
 				summary: "This site, with the nodes that a client can switch to."},
 			{pattern: "PUT /site/exercise", handler: withBody(s.setExercise), right: identity.Exercise,
 				summary: "Begin an exercise. An empty name ends it."},
+			{pattern: "PUT /site/division", handler: withBody(s.setDivision), right: identity.AdminObjects,
+				summary: "Set the code of this site's division (行政区划), which decides which warnings it takes."},
 		},
 		events: eventRules{
 			"site":  seenBy[state.Site](everybody),
@@ -33,6 +36,15 @@ func (s *siteRoutes) subject() subject {
 
 func (s *siteRoutes) siteInfo(_ *http.Request) (wire.SiteInfo, error) {
 	return s.site.info()
+}
+
+func (s *siteRoutes) setDivision(r *http.Request, q wire.DivisionRequest) (empty, error) {
+	place, err := view(s, (*state.View).Place)
+	if err != nil {
+		return empty{}, err
+	}
+	place.Code = input.Code(q.Code)
+	return s.do(r, command.SitePlaceSet, place)
 }
 
 // siteDescriber gathers what a client is told about its site.

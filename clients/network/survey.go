@@ -46,6 +46,9 @@ func Survey(v *state.View, neighbours []wire.SiteState) (wire.Network, error) {
 	}
 	for _, e := range entries {
 		row := s.describe(e.Site)
+		if row.Below {
+			s.addLacks(row)
+		}
 		if err := cmp.Or(s.addForgottenLinks(v, row), s.explainOutsider(v, row, neighbours)); err != nil {
 			return wire.Network{}, err
 		}

@@ -42,6 +42,19 @@ func TestSitesAboveSeeThatADeskIsEmpty(t *testing.T) {
 	}
 }
 
+func TestASiteThatHasNotToldIsNotTakenForReady(t *testing.T) {
+	t.Parallel()
+	p := newProvince(t, 1, 2, 2)
+	x := p.row(county, township)
+	if !slices.Equal(x.Lacks, []wire.Provision{wire.HasSpareLink}) ||
+		!slices.Equal(x.Untold, []wire.Provision{wire.HasBackup, wire.HasSOSTaker}) {
+		t.Errorf("the county sees %+v", x)
+	}
+	if x := p.row(township, county); x.Lacks != nil || x.Untold != nil {
+		t.Errorf("the township judges its county: %+v", x)
+	}
+}
+
 func TestACutIsDatedAndMakesReportsStale(t *testing.T) {
 	t.Parallel()
 	p := newProvince(t, 1, 2, 2)

@@ -39,13 +39,17 @@ type NetworkSite struct {
 	Waiting int         `json:"waiting,omitempty"` // ops that wait for it at its neighbours
 	Urgent  int         `json:"urgent,omitempty"`  // those of flash precedence and above
 
-	Release   string       `json:"release,omitempty"`    // its software release
-	Problems  []string     `json:"problems,omitempty"`   // as in Status.Degraded
-	DeskEmpty bool         `json:"desk_empty,omitempty"` // no dispatcher had a console open at its last report
-	HasLines  bool         `json:"has_lines,omitempty"`  // GET /sites/{site}/problems tells more
-	Unsent    int          `json:"unsent,omitempty"`     // ops that wait there for its parent
-	Reported  state.Millis `json:"reported,omitempty"`   // when it last reported a change; 0: never
-	Stale     bool         `json:"stale,omitempty"`      // no newer report could reach us now
+	Release   string   `json:"release,omitempty"`    // its software release
+	Problems  []string `json:"problems,omitempty"`   // as in Status.Degraded
+	DeskEmpty bool     `json:"desk_empty,omitempty"` // no dispatcher had a console open at its last report
+	// Lacks names what a site below hasn't got, and Untold what it hasn't said.
+	Lacks  []Provision `json:"lacks,omitempty"`
+	Untold []Provision `json:"untold,omitempty"` // it hasn't reported yet, or its release doesn't tell
+
+	HasLines bool         `json:"has_lines,omitempty"` // GET /sites/{site}/problems tells more
+	Unsent   int          `json:"unsent,omitempty"`    // ops that wait there for its parent
+	Reported state.Millis `json:"reported,omitempty"`  // when it last reported a change; 0: never
+	Stale    bool         `json:"stale,omitempty"`     // no newer report could reach us now
 }
 
 // RevokedSite is a site that was cut out of the tree.
@@ -61,3 +65,14 @@ type NetworkName struct {
 	Name   string      `json:"name"`             // the site's name
 	Member bool        `json:"member,omitempty"` // it takes part in the tree, so it shows long texts and warnings
 }
+
+// Provision is something that a site needs before a bad day.
+type Provision string
+
+// The provisions.
+const (
+	HasRelease   Provision = "release"    // it is no older than ours
+	HasBackup    Provision = "backup"     // a recent one, on another disk
+	HasSpareLink Provision = "spare_link" // two kinds of link to its parent work
+	HasSOSTaker  Provision = "sos_taker"  // somebody there could take an SOS
+)

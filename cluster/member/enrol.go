@@ -33,6 +33,8 @@ type EnrolRequest struct {
 	Proof []byte `cbor:"6,keyasint,omitempty"`
 	// Calls take the place of all else, and get no answer: see CallForHelp.
 	Calls [][]byte `cbor:"7,keyasint,omitempty"`
+	// Founds says that a new township asks for its Founding. Without a card it isn't enrolled yet, and gets no people.
+	Founds bool `cbor:"8,keyasint,omitempty"`
 }
 
 // EnrolReply is the answer of the inviting site, which has enrolled the other one by then.
@@ -41,6 +43,8 @@ type EnrolReply struct {
 	Card string `cbor:"4,keyasint,omitempty"`
 	// Rolls prove to a field terminal that the site is a member: see Visit.
 	Rolls []tree.Statement `cbor:"5,keyasint,omitempty"`
+
+	Founding *Founding `cbor:"6,keyasint,omitempty"`
 }
 
 // Enrol enrols this site at the site that issued the token, and returns that site's card. The card's CA is
@@ -52,11 +56,11 @@ func Enrol(ctx context.Context, t Token, address, card string, now func() time.T
 	if err != nil {
 		return pki.Card{}, fmt.Errorf("enrol at %s: %w", address, err)
 	}
-	theirs, err := exchangeCards(ctx, conn, EnrolRequest{Version: Version, Site: t.Site, Secret: t.Secret[:], Card: card, At: now().UnixMilli()})
-	if err == nil && (theirs.Site != t.Site || sha256.Sum256(theirs.CA) != t.CA) {
-		return pki.Card{}, ErrOtherSite
+	r, err := exchange(ctx, conn, EnrolRequest{Version: Version, Site: t.Site, Secret: t.Secret[:], Card: card, At: now().UnixMilli()})
+	if err != nil {
+		return pki.Card{}, err
 	}
-	return theirs, err
+	return t.issuer(r.Card)
 }
 
 // exchangeCards sends a request, and closes the connection. The caller checks whose card has come back.
@@ -83,6 +87,8 @@ type Enroller struct {
 	// Guest and Rolls serve other members' field terminals, which Admit then gets too. If Guest is nil, they are refused.
 	Guest Members
 	Rolls func() ([]tree.Statement, error)
+	// Found returns the Founding of an invitation, or why it can't be used. If it is nil, townships are refused.
+	Found func(hash []byte) (Founding, error)
 	// Hear gets each bundle of CallForHelp, which it must verify. It may be nil.
 	Hear func(bundle []byte)
 	// Note audits a refusal that no command has recorded. It is called at most once per noteEvery.
@@ -118,6 +124,8 @@ func (e *Enroller) answer(ctx context.Context, conn net.Conn) {
 	card, cardErr := pki.ReadCard(q.Card)
 	if err == nil && cardErr == nil && card.Site.Terminal() {
 		r, err = e.host(ctx, conn, q, card)
+	} else if err == nil && q.Founds {
+		r, err = e.found(ctx, conn, q, card, cardErr)
 	} else if err == nil {
 		r.Card, err = e.enrol(ctx, conn, q, card, cardErr)
 	}
@@ -125,11 +133,15 @@ func (e *Enroller) answer(ctx context.Context, conn net.Conn) {
 		e.Log.WarnContext(ctx, "a site was not enrolled", "site", card.Site, "from", from, "error", err)
 		r = EnrolReply{Refusal: refusal(err)}
 		e.note(ctx, card.Site, from, r.Reason, err)
-	} else {
+	} else if r.Card != "" {
 		e.Log.InfoContext(ctx, "a site is enrolled", "site", card.Site, "name", card.Name, "from", from)
 	}
-	if conn.SetDeadline(time.Now().Add(requestTimeout)) == nil {
-		_ = frame.Write(conn, r, maxRollsFrame) // a site that has gone can retry with another token
+	timeout := requestTimeout
+	if r.Founding != nil { // an address book takes time on a slow link
+		timeout = foundingTimeout
+	}
+	if conn.SetDeadline(time.Now().Add(timeout)) == nil {
+		_ = frame.Write(conn, r, max(maxRollsFrame, MaxFile)) // a site that has gone can retry with another token
 	}
 }
 

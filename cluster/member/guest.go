@@ -56,7 +56,7 @@ func exchange(ctx context.Context, conn net.Conn, q EnrolRequest) (r EnrolReply,
 	if err := writeFrame(conn, q); err != nil {
 		return r, fmt.Errorf("enrol: %w", err)
 	}
-	if err := frame.Read(conn, &r, maxRollsFrame); err != nil {
+	if err := frame.Read(conn, &r, max(maxRollsFrame, MaxFile)); err != nil {
 		return r, fmt.Errorf("enrol: %w", err)
 	}
 	return r, r.Err()

@@ -28,6 +28,8 @@ type Registrar struct {
 	Use func(ctx context.Context, u state.TokenUse, from string) error
 	// Known tells whether this site ever issued such a token. An unknown one must not cost a commit.
 	Known func(hash []byte) (bool, error)
+	// Settings returns Grant.Settings and Grant.FreeName, or why a token can't be used. It may be nil.
+	Settings func(hash []byte) (settings []byte, freeName string, err error)
 	// Note audits a refusal that no command has recorded. It is called at most once per noteEvery.
 	Note func(ctx context.Context, node, from, reason string)
 	Now  func() time.Time
@@ -77,14 +79,18 @@ func (r *Registrar) answer(ctx context.Context, conn net.Conn) {
 	var q Request
 	err := readFrame(conn, &q)
 	var g Grant
-	if err == nil {
+	if err == nil && q.AsksSettings && r.Settings != nil {
+		hash := sha256.Sum256(q.Secret)
+		g.Site = q.Site
+		g.Settings, g.FreeName, err = r.Settings(hash[:])
+	} else if err == nil {
 		g, err = r.grant(ctx, q, from)
 	}
 	if err != nil {
 		r.Log.WarnContext(ctx, "a node was not let in", "node", q.Node, "from", from, "error", err)
 		r.note(ctx, q, from, err)
 		g = Grant{Refusal: refusal(err)}
-	} else {
+	} else if g.Chain != nil {
 		r.Log.InfoContext(ctx, "a node joins", "node", q.Node, "address", q.Address, "from", from)
 	}
 	if conn.SetDeadline(time.Now().Add(requestTimeout)) == nil {

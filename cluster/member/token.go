@@ -75,8 +75,11 @@ func parseToken(text, prefix string) (t Token, err error) {
 	return t, nil
 }
 
-// ParseInvitation parses TOKEN@host:port, for a new node.
+// ParseInvitation parses TOKEN@host:port, or a Code, for a new node.
 func ParseInvitation(text string) (t Token, address string, err error) {
+	if c, err := ParseCode(text); err == nil && !c.Township {
+		return c.Token, c.Address, nil
+	}
 	return parseInvitation(text, tokenPrefix)
 }
 

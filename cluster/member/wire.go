@@ -20,6 +20,8 @@ type Request struct {
 	Certificate []byte      `cbor:"6,keyasint"` // certificate request, PKCS #10, DER
 	At          int64       `cbor:"7,keyasint"` // its clock, milliseconds UTC
 	Knows       uint32      `cbor:"8,keyasint"` // the highest cluster version that its program knows
+	// AsksSettings asks only for Grant.Settings and Grant.FreeName, and doesn't use the token up.
+	AsksSettings bool `cbor:"9,keyasint,omitempty"`
 }
 
 // Grant is the site's answer. It holds everything that the new node needs.
@@ -36,6 +38,9 @@ type Grant struct {
 	// The last log entry of the previous incarnation that this one includes.
 	FromIndex uint64 `cbor:"11,keyasint,omitempty"`
 	FromTerm  uint64 `cbor:"12,keyasint,omitempty"`
+
+	Settings []byte `cbor:"13,keyasint,omitempty"` // those that all nodes of the site share, YAML
+	FreeName string `cbor:"14,keyasint,omitempty"` // for the new node
 }
 
 // Version is the version of the protocol, together with its ALPN name.

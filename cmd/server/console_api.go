@@ -88,6 +88,9 @@ func (s *server) openConsole(ctx context.Context) error {
 		Gateways:      s.equipment.gateways.All, Texters: s.equipment.texters, Reloader: s.equipment.reloader,
 		Texted: s.equipment.texted.Of, Fleet: s.equipment.fleet, Equipment: equipmentPages{s.equipment.reloader},
 
+		JoinCodes: joinCodes{&s.core, &s.enrolment},
+		FirstPage: &firstPage{core: &s.core, hasher: s.people.hasher, leave: s.leaveTrial},
+
 		Status: s.health.problems.SiteStatus, Problems: s.health.problems.List,
 		Checkup: s.health.checkups.Runner.Prepare, Metrics: s.metrics(),
 		Console: s.warnings.gatewayRoutes(c.trust.Beside(pages)), Trust: c.trust.forLink, Viewer: webconsole.Viewer(),

@@ -86,17 +86,11 @@ func (s *siteEnrolment) ownCard() (string, error) {
 
 // card describes this site, and returns the key that signs for it.
 func (s *siteEnrolment) card() (pki.Card, ed25519.PrivateKey, error) {
-	key, err := s.data.Authority.LetterKey()
+	card, key, err := s.data.Card()
 	if err != nil {
 		return pki.Card{}, nil, err
 	}
-	boxKey, err := s.data.Authority.BoxKey() // for encryption
-	if err != nil {
-		return pki.Card{}, nil, err
-	}
-	card := pki.Card{Box: boxKey.PublicKey().Bytes(), Site: s.cfg.Site.Number, Name: s.cfg.Site.Name,
-		CA:  s.data.Authority.Root().Raw,
-		Key: key.Public().(ed25519.PublicKey), Addresses: []string{s.nodes.port.announce}}
+	card.Addresses = []string{s.nodes.port.announce}
 	place, _ := state.Look(s.node, (*state.View).Place)
 	card.Code, card.Parent = place.Code, place.Parent
 	nodes, _ := state.Look(s.node, (*state.View).Nodes)

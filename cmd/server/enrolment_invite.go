@@ -109,7 +109,7 @@ func (s *siteEnrolment) keepReached(ctx context.Context, card pki.Card, address 
 func (s *siteEnrolment) serveEnrolments(ctx context.Context) error {
 	e := &member.Enroller{
 		Self: s.cfg.Site.Number, Card: s.ownCard, Now: time.Now, Log: s.log, Member: s.treeMember, Admit: s.admitMember,
-		Hear: s.links.relay.HearRefused,
+		Hear: s.links.relay.HearRefused, Found: joinCodes{s.core, s}.founding,
 		Guest: func(terminal fusion.Site) tree.Identity {
 			id, _ := state.Find(s.node, (*state.View).Guest, terminal)
 			return id

@@ -62,6 +62,7 @@ func (s *server) openHealth(context.Context) error {
 		Node: n, Nodes: s.nodes.overview, Sites: s.links.sites, HasRelay: s.links.relay != nil,
 		PartnerLink: func(id fusion.ID) partnerlink.PartnerLink { return s.partners.links.State(id) },
 		Problems:    h.problems, Readiness: h.readiness,
+		HasBackup: s.backups.schedule.HasSafeCopy,
 	}
 	return nil
 }

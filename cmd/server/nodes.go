@@ -126,7 +126,7 @@ func (s *siteNodes) serveJoins(ctx context.Context) error {
 		Authority: s.data.Authority, Site: func() (state.Site, error) { return datadir.SiteOf(s.node) },
 		Began: s.incarnationOrigin,
 		Now:   time.Now, Log: s.log, Note: s.auditRefusedJoin, Known: s.tokenKnown,
-		Use: s.useJoinToken,
+		Use: s.useJoinToken, Settings: joinCodes{core: s.core}.nodeSettings,
 	}
 	return r.Serve(ctx, s.port.join)
 }

@@ -22,9 +22,40 @@ import (
 	"github.com/guantong-net/guantong/fusion/notify/order"
 )
 
-// serve runs the server until ctx ends.
-func serve(ctx context.Context, c config.Config, start commands.Start, out, errOut io.Writer) error {
+// serve runs the server until ctx ends. When the first page has taken a code, it goes on with the code's site.
+func serve(ctx context.Context, c config.Config, start commands.Start, out, errOut io.Writer) (err error) {
 	source := siteSource{invitation: start.Invitation, noTrial: start.NoTrial}
+	if setup.IsCode(start.Invitation) || datadir.New(c, nil).HasDraft() {
+		if c, err = takeCode(ctx, c, start.Invitation, out); err != nil {
+			return err
+		}
+		source.invitation = ""
+	}
+	siteCtx, leave := context.WithCancel(ctx)
+	defer leave()
+	source.leaveTrial = leave
+	err = serveSite(siteCtx, c, source, out, errOut)
+	if ctx.Err() != nil || !datadir.New(c, nil).HasDraft() {
+		return err
+	}
+	return serve(ctx, c, commands.Start{}, out, errOut)
+}
+
+// takeCode sets the data directory up by a code or a draft, and returns the configuration with the given settings.
+func takeCode(ctx context.Context, c config.Config, join string, out io.Writer) (config.Config, error) {
+	defer watchdog.Excuse(ctx)()
+	err := setup.TakeCode(ctx, c, join, out)
+	_, notByCode := os.Stat(filepath.Join(c.Data, config.GivenToSite))
+	if errors.Is(err, setup.ErrHasSite) && notByCode == nil { // the flag may stand in a service's command for good
+		return c, nil
+	}
+	if err != nil {
+		return c, err
+	}
+	return c.Program.Load(c.Path)
+}
+
+func serveSite(ctx context.Context, c config.Config, source siteSource, out, errOut io.Writer) error {
 	siteMustExist := source.noTrial && source.invitation == ""
 	if _, err := os.Stat(filepath.Join(c.Data, "keys", "ca.pem")); siteMustExist && errors.Is(err, fs.ErrNotExist) {
 		// Fail before anything is written, because only a node with an empty directory can join a site later.

@@ -49,6 +49,7 @@ type server struct {
 type siteSource struct {
 	invitation string // TOKEN@host:port of the site to join
 	noTrial    bool   // without an invitation, fail if there is no site instead of setting up a trial site
+	leaveTrial func() // stops a trial site whose first page has taken a code; nil: there is no such page
 }
 
 // newServer creates the parts in the order in which they need one another. Nothing is served yet.

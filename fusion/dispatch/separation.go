@@ -49,6 +49,8 @@ func (a *Actor) checkSeparation(t command.Type, payload any) error {
 		mixes = needsApproval && isOwn(x.Unit)
 	case state.MembersMove:
 		mixes, needsApproval = x.To != 0 && slices.ContainsFunc(x.Units, isOwn), x.To != 0
+	case state.SharingChange:
+		needsApproval = x.Shared
 	case state.Group:
 		needsApproval = x.Open
 	case state.PeopleMerge:
@@ -56,7 +58,7 @@ func (a *Actor) checkSeparation(t command.Type, payload any) error {
 	case state.ExtensionChange:
 		mixes, needsApproval = isOwn(x.Extension.Unit), x.Secret != nil
 	case state.Contact, state.Position, state.PhoneInviting, state.MumbleDevice, state.SituationLink, state.ProgramKey,
-		state.TAKDevice:
+		state.TAKDevice, state.SiteInvitation, state.JoinToken:
 		needsApproval = true
 	}
 	switch {

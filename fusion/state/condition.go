@@ -22,6 +22,15 @@ type Condition struct {
 	Links    []LinkCondition `cbor:"3,keyasint,omitempty"`
 	Lines    []ProblemLine   `cbor:"4,keyasint,omitempty"`
 	Calls    *OpenCalls      `cbor:"5,keyasint,omitempty"` // nil: there are none, or the site runs release 0.4
+
+	Provisions *Provisions `cbor:"6,keyasint,omitempty"` // nil: the site runs release 0.4
+}
+
+// Provisions says what a site has ready for a bad day. A lack needn't be one of its problems: a township without a
+// dispatcher still has the site above.
+type Provisions struct {
+	Backup   bool `cbor:"1,keyasint,omitempty"` // a recent one lies on another disk than the data
+	SOSTaker bool `cbor:"2,keyasint,omitempty"` // a call for help would reach somebody at the site itself
 }
 
 // OpenCalls counts the real calls for help of a site's own people that nobody has ended. Most are never escalated, so

@@ -98,6 +98,26 @@ type GroupSharing struct {
 	Below []fusion.Site `json:"below,omitempty"`
 }
 
+// SharingChange adds a site to those that share one of our groups, or takes it away. The others stay.
+type SharingChange struct {
+	Group  fusion.Number `json:"group"`
+	Site   fusion.Site   `json:"site,omitempty"` // 0: all sites below ours, also those that join later
+	Shared bool          `json:"shared,omitempty"`
+}
+
+// ChosenSharing returns a sharing of one of our groups as it was set: Sites has only those that were named.
+func ChosenSharing(r kv.Source, group fusion.Number) GroupSharing {
+	if x, followsTree := kv.Get[GroupSharing](r, SubtreeSharesKey().Number(group)); followsTree {
+		return x
+	}
+	return GroupSharing{Group: group, Sites: SharersOf(r, group)}
+}
+
+// ChosenSharing returns a sharing of one of our groups as it was set.
+func (v *View) ChosenSharing(group fusion.Number) (GroupSharing, error) {
+	return kv.Ask(v.r, func(r kv.Source) GroupSharing { return ChosenSharing(r, group) })
+}
+
 // Sharings lists all shared groups, ours and other sites', with the other sites that share each.
 func (v *View) Sharings() ([]GroupSharing, error) { return kv.Ask(v.r, Sharings) }
 

@@ -51,8 +51,9 @@ type JoinToken struct {
 	Hash    []byte `json:"hash"` // SHA-256 of the token's secret
 	Expires Millis `json:"expires"`
 	By      string `json:"by,omitempty"`
-	At      Millis `json:"at,omitempty"`   // set by Apply
-	Node    string `json:"node,omitempty"` // the node that used it
+	At      Millis `json:"at,omitempty"`      // set by Apply
+	Node    string `json:"node,omitempty"`    // the node that used it
+	Revoked Millis `json:"revoked,omitempty"` // set by Apply
 }
 
 // TokenUse asks to let a node join with a token.

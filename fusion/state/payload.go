@@ -19,6 +19,8 @@ type Site struct {
 	Incarnation uint64 `json:"incarnation"`        // distinguishes histories of the site
 	// Trial lets one person have several administrator roles. Only the first set-up can allow it.
 	Trial bool `json:"trial,omitempty"`
+	// OneAdmin allows the same at a real site, such as a township with one clerk.
+	OneAdmin bool `json:"one_admin,omitempty"`
 }
 
 // NumberKey names a group, unit, extension or position.

@@ -57,8 +57,8 @@ const (
 // SiteName returns a site's number as text. View.SiteName returns the name that people have given it.
 func SiteName(s fusion.Site) string { return strconv.Itoa(int(s)) }
 
-// SiteInvitation lets another site enrol once with a token, until it expires. By, At and Used are set by
-// Apply.
+// SiteInvitation lets another site enrol once with a token, until it expires. By, At, Used and Revoked
+// are set by Apply.
 type SiteInvitation struct {
 	Hash    []byte      `json:"hash"` // SHA-256 of the token's secret
 	Site    fusion.Site `json:"site"` // the invited site
@@ -68,6 +68,9 @@ type SiteInvitation struct {
 	Used    Millis      `json:"used,omitempty"` // 0: not used
 	// AsNeighbour keeps the site from joining as our child.
 	AsNeighbour bool `json:"as_neighbour,omitempty"`
+	// Township is set if the site doesn't exist yet, and is founded by this invitation.
+	Township *Township `json:"township,omitempty"`
+	Revoked  Millis    `json:"revoked,omitempty"`
 }
 
 // SiteEnrolling enrols another site that presents a token and its card.

@@ -45,7 +45,7 @@ func (k *Keeper) Problems() (list []problem.Problem) {
 			list = append(list, failed.At(k.cfg.Node).From(t.FailedSince))
 		}
 	}
-	now, last, limit := k.cfg.Now(), cmp.Or(k.status.Newest, k.status.Since), cmp.Or(2*k.cfg.Every, oldWithoutSchedule)
+	now, last, limit := k.cfg.Now(), cmp.Or(k.status.Newest, k.status.Since), k.oldAfter()
 	if now.Sub(last) < limit {
 		k.oldSince = time.Time{}
 		return list

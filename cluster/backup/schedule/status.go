@@ -96,6 +96,16 @@ func (k *Keeper) Site() []Status {
 	return all
 }
 
+// HasSafeCopy reports whether any node has a recent backup on another disk than its data.
+func (k *Keeper) HasSafeCopy() bool {
+	isSafe := func(t TargetStatus) bool {
+		return !t.OnDataDisk && !t.Made.IsZero() && k.cfg.Now().Sub(t.Made) < k.oldAfter()
+	}
+	return slices.ContainsFunc(k.Site(), func(s Status) bool { return slices.ContainsFunc(s.Targets, isSafe) })
+}
+
+func (k *Keeper) oldAfter() time.Duration { return cmp.Or(2*k.cfg.Every, oldWithoutSchedule) }
+
 // NoteManual counts a backup that an operator has made.
 func (k *Keeper) NoteManual(at time.Time) {
 	k.change(func(s *Status) { s.Newest = later(s.Newest, at) })

@@ -1,7 +1,6 @@
 package cmdline
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -43,9 +42,8 @@ type Call struct {
 
 // Config loads the configuration that the command line names.
 func (c Call) Config() (config.Config, error) {
-	cfg, err := c.Program.Load(c.File)
-	cfg.Data = cmp.Or(c.Data, cfg.Data)
-	return cfg, err
+	c.Program.Data = c.Data
+	return c.Program.Load(c.File)
 }
 
 // Print prints a line unless err is set, so that it can take the results of a request.

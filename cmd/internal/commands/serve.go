@@ -17,7 +17,7 @@ type Server func(ctx context.Context, c config.Config, start Start, out, errOut 
 
 // Start says what a server does if its data directory has no site.
 type Start struct {
-	Invitation string // TOKEN@HOST:PORT of a site to join
+	Invitation string // a join code, a township's file, or TOKEN@HOST:PORT of a site to join
 	NoTrial    bool   // fail, instead of setting up a trial site
 }
 
@@ -25,11 +25,11 @@ func serveCommand(server Server) cmdline.Command {
 	var start Start
 	return cmdline.Command{
 		Name: "serve", Summary: "Run the server.",
-		Details: "With an empty data directory it sets up a trial site.",
+		Details: "With an empty data directory it sets up a trial site, whose first page also takes a join code.",
 		Example: "guantong serve -config /etc/guantong/guantong.yaml -no-trial",
 		Flags: []cmdline.Flag{
 			cmdline.Bool(&start.NoTrial, "no-trial", "exit with status 3 instead"),
-			cmdline.String(&start.Invitation, "join TOKEN@HOST:7400", "join an existing site as another node instead"),
+			cmdline.String(&start.Invitation, "join CODE", "take a join code, a township's file, or a node's TOKEN@HOST:7400 instead"),
 		},
 		Run: cmdline.Configured(func(ctx context.Context, c config.Config, call cmdline.Call) error {
 			err := server(ctx, c, start, call.Out, call.Err)

@@ -20,10 +20,11 @@ var defaultConfig []byte
 // Commented returns the default configuration, with an explanation of every key.
 func Commented() []byte { return slices.Clone(defaultConfig) }
 
-// Program holds what is built into a program, and no configuration can change.
+// Program holds what a program has before it reads a configuration, and no configuration can change.
 type Program struct {
 	Version string // the release's number and the build
 	File    string // read if no other is named; only distribution packages have one
+	Data    string // of the flag -data, which replaces the file's data directory
 
 	Kinds []kind.Kind // of transports, besides the built-in ones
 }
@@ -31,25 +32,61 @@ type Program struct {
 // Load reads a configuration as a program does that was built from source.
 func Load(path string) (Config, error) { return Program{}.Load(path) }
 
-// Load reads the defaults, then the file, if there is one, over them.
+// Load reads the defaults, then the settings that a code has given, and then the file, if there is one.
 func (p Program) Load(path string) (Config, error) {
-	path = cmp.Or(path, p.File)
-	c, err := p.Defaults()
+	c, err := p.read(path, Given{}) // only the file knows where the data directory is
 	if err != nil {
 		return c, err
 	}
-	if path == "" {
-		return c, c.Check()
-	}
-	if err := yamlfile.ReadFile(path, &c); err != nil {
+	given, err := readGiven(c.Data)
+	if err != nil {
 		return c, err
 	}
-	c.Path = path
-	c.completeNumbers()
-	if err := c.Check(); err != nil {
-		return c, fmt.Errorf("%s: %w", path, err)
+	if given.Site != nil {
+		return p.LoadWith(path, given)
 	}
-	return c, nil
+	return c, c.complete()
+}
+
+// LoadWith is Load with other given settings than those in the data directory.
+func (p Program) LoadWith(path string, given Given) (Config, error) {
+	c, err := p.read(path, given)
+	if err != nil {
+		return c, err
+	}
+	return c, c.complete()
+}
+
+func (p Program) read(path string, given Given) (Config, error) {
+	c, err := p.Defaults()
+	trial := c.Site
+	if err == nil && given.Site != nil {
+		err = given.applyTo(&c)
+	}
+	site := c.Site
+	if path = cmp.Or(path, p.File); err == nil && path != "" {
+		if err = yamlfile.ReadFile(path, &c); err == nil {
+			c.Path = path
+		}
+	}
+	// The packaged file names the trial site, which is nobody's choice.
+	if c.Site.Number == trial.Number {
+		c.Site.Number = site.Number
+	}
+	if c.Site.Name == trial.Name {
+		c.Site.Name = site.Name
+	}
+	c.Data = cmp.Or(p.Data, c.Data)
+	return c, err
+}
+
+func (c *Config) complete() error {
+	c.completeNumbers()
+	err := c.Check()
+	if err != nil && c.Path != "" {
+		err = fmt.Errorf("%s: %w", c.Path, err)
+	}
+	return err
 }
 
 // Defaults returns the configuration of an empty file.

@@ -107,11 +107,16 @@ func (d *Dir) operatorsBackupKey() string {
 	return ""
 }
 
-func showBackupKey(out io.Writer, key []byte) error {
+// FormatBackupKey returns a key as people write it down.
+func FormatBackupKey(key []byte) string {
 	var groups []string
 	for group := range slices.Chunk(key, 4) {
 		groups = append(groups, hex.EncodeToString(group))
 	}
+	return strings.Join(groups, "-")
+}
+
+func showBackupKey(out io.Writer, key []byte) error {
 	_, err := fmt.Fprintf(out, `
   Backups that leave this disk are encrypted with this key. Write it down, and keep it apart from the
   server and its backups. Without it, a lost server can't be restored.
@@ -119,6 +124,6 @@ func showBackupKey(out io.Writer, key []byte) error {
 
     %s
 
-`, strings.Join(groups, "-"))
+`, FormatBackupKey(key))
 	return err
 }

@@ -51,6 +51,15 @@ func (d *Dir) Open() error {
 
 // OpenForRepair is Open for a restore, a recovery or a rejoin, which may continue an unfinished one.
 func (d *Dir) OpenForRepair() error {
+	if err := d.Lock(); err != nil {
+		return err
+	}
+	_, _ = d.mendSmallFiles() // if it fails, the reader of the damaged file reports it
+	return d.openSeal()
+}
+
+// Lock creates the directory, and locks it against other processes.
+func (d *Dir) Lock() error {
 	if err := os.MkdirAll(d.Config.Data, 0o700); err != nil {
 		return err
 	}
@@ -63,8 +72,7 @@ func (d *Dir) OpenForRepair() error {
 		return errors.Join(inUse, f.Close())
 	}
 	d.lock = f
-	_, _ = d.mendSmallFiles() // if it fails, the reader of the damaged file reports it
-	return d.openSeal()
+	return nil
 }
 
 // Close closes the record, and unlocks the directory.

@@ -1,6 +1,7 @@
 package datadir
 
 import (
+	"crypto/ed25519"
 	"crypto/rand"
 	"crypto/tls"
 	"errors"
@@ -135,4 +136,18 @@ func (d *Dir) OpenKeys() (err error) {
 	}
 	_, err = d.Incarnation()
 	return err
+}
+
+// Card returns this site's card without its place and addresses, and the key that signs it.
+func (d *Dir) Card() (pki.Card, ed25519.PrivateKey, error) {
+	key, err := d.Authority.LetterKey()
+	if err != nil {
+		return pki.Card{}, nil, err
+	}
+	boxKey, err := d.Authority.BoxKey() // for encryption
+	if err != nil {
+		return pki.Card{}, nil, err
+	}
+	return pki.Card{Site: d.Config.Site.Number, Name: d.Config.Site.Name, CA: d.Authority.Root().Raw,
+		Key: key.Public().(ed25519.PublicKey), Box: boxKey.PublicKey().Bytes()}, key, nil
 }

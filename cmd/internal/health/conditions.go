@@ -35,11 +35,15 @@ func (h *History) reportIfDue(ctx context.Context, now time.Time, reporter *netw
 		return err
 	}
 	status := h.Problems.SiteStatus()
-	if _, staffed, err := h.Readiness.dutyRoom(); err == nil && !staffed {
+	room, staffed, err := h.Readiness.dutyRoom()
+	if err == nil && !staffed {
 		status.Degraded = append(slices.Clip(status.Degraded), network.DeskEmpty)
 	}
 	own, due := network.ConditionOf(status, neighbours), false
 	own.Lines = network.ProblemLines(h.Problems.List())
+	if state.Upgraded(h.Record) {
+		own.Provisions = &state.Provisions{Backup: h.HasBackup(), SOSTaker: room.HasOwnTaker()}
+	}
 	report, err := state.Look(h.Record, func(v *state.View) (x state.ConditionReport, err error) {
 		x, due, err = reporter.Due(now, v, own)
 		return x, err

@@ -22,6 +22,7 @@ type History struct {
 	PartnerLink func(fusion.ID) partnerlink.PartnerLink
 	Problems    *Problems
 	Readiness   *Readiness
+	HasBackup   func() bool // a recent one, on another disk
 }
 
 // Run enters failed nodes and links in the duty log, and keeps the history that reviews read.

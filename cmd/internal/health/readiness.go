@@ -45,6 +45,7 @@ func (r *Readiness) dutyRoom() (d doctor.DutyRoom, staffed bool, _ error) {
 	for _, u := range users {
 		if !u.Disabled && identity.RightsOf(u.Roles).Has(identity.TalkAnywhere) {
 			d.Dispatcher, staffed = true, staffed || r.HasConsole(u.Unit)
+			d.AccountInUse = d.AccountInUse || !u.MustChange
 		}
 	}
 	d.Position, d.SiteAbove = len(positions) > 0, place.Parent != 0

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/cluster/backup"
+	"github.com/guantong-net/guantong/cmd/internal/config"
 	"github.com/guantong-net/guantong/cmd/internal/datadir"
 	"github.com/guantong-net/guantong/fusion/journal"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -90,7 +91,8 @@ func openSmallFile(d *datadir.Dir, name string) (io.ReadCloser, error) {
 // smallFiles lists the small files that a backup contains. The node's own keys are left out, because a
 // restored server is a new node.
 func smallFiles(d *datadir.Dir) ([]string, error) {
-	out := []string{"keys/ca.pem", "keys/ca.key", "keys/" + datadir.BackupKeyFile, configurationEntry}
+	out := []string{"keys/ca.pem", "keys/ca.key", "keys/" + datadir.BackupKeyFile, configurationEntry,
+		config.GivenToSite}
 	logs, err := os.ReadDir(filepath.Join(d.Config.Data, "journal"))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err

@@ -18,6 +18,7 @@ import (
 
 	"github.com/guantong-net/guantong/cluster/backup"
 	"github.com/guantong-net/guantong/cmd/internal/config"
+	"github.com/guantong-net/guantong/cmd/internal/datadir"
 	"github.com/guantong-net/guantong/cmd/internal/language"
 	"github.com/guantong-net/guantong/fusion/input/yamlfile"
 	"github.com/guantong-net/guantong/fusion/storage/osdir"
@@ -144,4 +145,17 @@ func restoreConfigurationFile(root *os.Root, name string, content []byte) error 
 	}
 	_, err = f.Write(content)
 	return errors.Join(err, f.Chmod(0o640), osdir.Close(f))
+}
+
+// takeGivenSite takes the site's number from the backup of a server that joined by a code, since no file names it.
+func takeGivenSite(ctx context.Context, d *datadir.Dir, opt backup.Options) error {
+	text, err := backup.ReadExtra(ctx, opt, config.GivenToSite, maxConfigurationFile)
+	if err != nil || len(text) == 0 {
+		return err
+	}
+	c, err := d.Config.Program.LoadWith(d.Config.Path, config.Given{Site: text})
+	if err == nil {
+		d.Config.Site = c.Site
+	}
+	return err
 }

@@ -70,6 +70,11 @@ func restore(ctx context.Context, d *datadir.Dir, opt backup.Options,
 	if res, err = backup.Open(opt); err != nil {
 		return res, err
 	}
+	if res.About.Site != d.Config.Site.Number && !choices.rehearse {
+		if err := takeGivenSite(ctx, d, opt); err != nil {
+			return res, err
+		}
+	}
 	if res.About.Site != d.Config.Site.Number && !choices.rehearse { // a rehearsal takes the backup's number
 		return res, language.Errorf("备份属于站点 %d，而配置中是站点 %d：请先用 -configuration 恢复配置，或修改 site.number",
 			"the backup is of site %d, the configuration names site %d: "+

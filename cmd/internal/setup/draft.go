@@ -26,6 +26,7 @@ func (u *session) settings() []setting {
 		{"site.number", "!!int", u.number},
 		{"site.name", "!!str", u.name},
 		{"seal.key_file", "!!str", u.key},
+		{"nodes.listen", "!!str", u.listen},
 		{"backup.to", "!!seq", u.backup},
 		{"security.separate_admins", "!!bool", map[string]string{"y": "true", "n": "false"}[u.separate]},
 	}

@@ -36,17 +36,21 @@ type founding struct {
 func Found(ctx context.Context, node *cluster.Node, hasher *identity.Hasher, cfg config.Config, trial bool,
 	out io.Writer) error {
 	f := &founding{node: node, hasher: hasher, cfg: cfg}
-	incarnation, err := datadir.New(cfg, nil).Incarnation()
-	if err != nil {
-		return err
-	}
-	if err := f.add(command.SiteSet, state.Site{Number: cfg.Site.Number, Name: cfg.Site.Name,
-		Realm: cfg.Site.Realm, Incarnation: incarnation, Trial: trial}); err != nil {
-		return err
-	}
-	build := f.addAdministrators
 	if trial {
-		build = f.addTrialSite
+		return f.found(ctx, state.Site{Trial: true}, f.addTrialSite, out)
+	}
+	return f.found(ctx, state.Site{}, f.addAdministrators, out)
+}
+
+// found completes site from the configuration, and commits it with all that build adds.
+func (f *founding) found(ctx context.Context, site state.Site, build func(context.Context) error, out io.Writer) (err error) {
+	node, cfg := f.node, f.cfg
+	site.Number, site.Name, site.Realm = cfg.Site.Number, cfg.Site.Name, cfg.Site.Realm
+	if site.Incarnation, err = datadir.New(cfg, nil).Incarnation(); err != nil {
+		return err
+	}
+	if err := f.add(command.SiteSet, site); err != nil {
+		return err
 	}
 	if err := build(ctx); err != nil {
 		return err
@@ -84,12 +88,15 @@ func (f *founding) number(local uint16) fusion.Number {
 	return fusion.NewNumber(f.cfg.Site.Number, local)
 }
 
-// Local numbers of a trial site.
+// Local numbers of a trial site and a township.
 const (
-	trialAdmin     = 100
+	firstAdmin     = 100
 	trialDutyPhone = 801 // the second telephone has the next number
-	trialPosition  = 901
+	firstPosition  = 901
 )
+
+// OnlyAdmin is the log-in of the one administrator of a trial site or a township.
+const OnlyAdmin = "admin"
 
 func (f *founding) addTrialSite(ctx context.Context) error {
 	for i, name := range []string{"指挥一组", "抢险二组", "转移安置组"} {
@@ -101,10 +108,10 @@ func (f *founding) addTrialSite(ctx context.Context) error {
 	}
 	allRoles := []fusion.Role{fusion.Dispatcher, fusion.Operator, fusion.Auditor,
 		fusion.SystemAdmin, fusion.SecurityAdmin, fusion.AuditAdmin}
-	if err := f.addUser(ctx, "admin", "值班员", trialAdmin, allRoles); err != nil {
+	if err := f.addUser(ctx, OnlyAdmin, "值班员", firstAdmin, allRoles); err != nil {
 		return err
 	}
-	position := state.Position{Number: f.number(trialPosition), Name: "值班席"}
+	position := state.Position{Number: f.number(firstPosition), Name: "值班席"}
 	if f.cfg.Telephone.Listens() {
 		position.DutyPhone = f.number(trialDutyPhone)
 		for i, name := range []string{"值班电话", "会商室电话"} {

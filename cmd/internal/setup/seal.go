@@ -10,6 +10,7 @@ import (
 
 	"github.com/guantong-net/guantong/cmd/internal/config"
 	"github.com/guantong-net/guantong/cmd/internal/datadir"
+	"github.com/guantong-net/guantong/cmd/internal/language"
 	"github.com/guantong-net/guantong/fusion/storage/osdir"
 )
 
@@ -46,4 +47,26 @@ func makeSealKey(c config.Config, out io.Writer) error {
 	}
 	_, err = fmt.Fprintln(out, "Keep a copy of the new key, or the data may be lost 请另存一份新密钥，丢失后数据无法读取:", file)
 	return err
+}
+
+// nameSealKey writes seal.key_file into the configuration of a server without a site, and reads that again.
+func nameSealKey(c config.Config, file string) (config.Config, error) {
+	if datadir.New(c, nil).HasSite() {
+		return c, fmt.Errorf("init -key: %s belongs to a site already; the manual's page on encryption says what to do", c.Data)
+	}
+	if c.Path == "" {
+		return c, errors.New("init -key: there is no configuration file to name the key in; give one with -config")
+	}
+	file, err := (&session{old: c, language: language.Terminal()}).checkPath(file)
+	if err != nil {
+		return c, err
+	}
+	draft, err := draftConfig(c.Path, []setting{{"seal.key_file", "!!str", file}})
+	if err != nil {
+		return c, err
+	}
+	if err := draft.commit(); err != nil {
+		return c, err
+	}
+	return c.Program.Load(c.Path)
 }

@@ -25,9 +25,9 @@ type session struct {
 	site     state.Site    // before this run; its number is 0 if there is none
 
 	// The answers. An empty one changes nothing.
-	data, number, name, key, backup string
-	separate                        string // "y" or "n"
-	endTrial                        bool
+	data, number, name, key, backup, listen string
+	separate                                string // "y" or "n"
+	endTrial                                bool
 }
 
 // text chooses the operator's language.

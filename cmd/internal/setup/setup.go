@@ -22,6 +22,7 @@ func Command() cmdline.Command {
 			cmdline.String(&u.name, "name NAME", "the site's name"),
 			cmdline.String(&u.key, "key FILE", "encrypt a new site with this key, which is made if it is missing"),
 			cmdline.String(&u.backup, "backup DIR", "add a directory for backups"),
+			cmdline.String(&u.listen, "listen HOST:PORT", "open the port for further servers and townships, such as [::]:7400"),
 			cmdline.String(&u.separate, "separate-admins y|n",
 				"administrators hear nothing, and need approval to hand out access (new sites: y)"),
 			cmdline.Bool(&u.endTrial, "end-trial", "make a trial site a real one, for good"),
@@ -39,7 +40,7 @@ func (u *session) run(ctx context.Context, call cmdline.Call) error {
 	if err := u.load(ctx); err != nil {
 		return err
 	}
-	if u.number+u.name+u.key+u.backup+u.separate == "" && !u.endTrial {
+	if u.number+u.name+u.key+u.backup+u.listen+u.separate == "" && !u.endTrial {
 		if err := u.interview(ctx, call.In); err != nil {
 			return err
 		}

@@ -32,6 +32,7 @@ var opFieldsSince = map[string]uint32{
 	"op 61 5":      state.ClusterVersion,
 	"op 106":       state.ClusterVersion,
 	"op 105 1 3 5": state.ClusterVersion,
+	"op 105 1 3 6": state.ClusterVersion,
 	"op 86 7":      state.ClusterVersion,
 	"op 60 9":      state.ClusterVersion,
 	"op 155":       state.ClusterVersion,
@@ -47,7 +48,7 @@ var opFieldsSince = map[string]uint32{
 
 // neverProposed lists the new fields that no proposer fills: the payload's type also serves as a stored object, or for
 // another command. A name reads like "command 170 exercise".
-var neverProposed = []string{"command 827 5"} // an outage is noted without the calls for help
+var neverProposed = []string{"command 827 5", "command 827 6"} // an outage is noted without calls and provisions
 
 // field is a payload or a field in it.
 type field struct {

@@ -25,6 +25,9 @@ func GroupSubject() Subject {
 			command.GroupShare: OnCommand[state.GroupSharing]{
 				Run: (*Change).ShareGroup, Audit: "group.share",
 			},
+			command.GroupShareChange: OnCommand[state.SharingChange]{
+				Run: (*Change).changeSharing, IsNew: true, Audit: "group.share",
+			},
 			command.MemberSet: OnCommand[state.Member]{
 				Run: described((*Change).setMember, memberChanges), Audit: "member.set",
 			},

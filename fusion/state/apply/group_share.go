@@ -40,6 +40,22 @@ func (c *Change) ShareGroup(g state.GroupSharing) error {
 	return nil
 }
 
+// changeSharing changes the list within the command, so that two administrators don't undo each other's work.
+func (c *Change) changeSharing(x state.SharingChange) error {
+	g := state.ChosenSharing(c, x.Group)
+	g.Sites = slices.DeleteFunc(g.Sites, func(s fusion.Site) bool { return c.PeerOf(s).Cut != 0 })
+	list, site, whom := &g.Sites, x.Site, state.SiteName(x.Site)
+	if x.Site == 0 {
+		list, site = &g.Below, c.Self().Number
+		whom = "↓" + state.SiteName(site)
+	}
+	*list, c.Detail = state.Without(*list, site), "− "+whom
+	if x.Shared {
+		*list, c.Detail = append(*list, site), "+ "+whom
+	}
+	return c.ShareGroup(g)
+}
+
 func (c *Change) setSharers(g state.Group, sites []fusion.Site) {
 	before := c.Sharers(g.Number)
 	c.saveSharers(g.Number, before, sites)

@@ -67,7 +67,8 @@ func (c *Change) subtreeSites(g state.GroupSharing) []fusion.Site {
 // keepSubtrees remembers a sharing with subtrees, so that it can follow the tree.
 func (c *Change) keepSubtrees(g state.GroupSharing) error {
 	for _, top := range g.Below {
-		if !state.TreeOf(c).Listed.Has(top) {
+		awaitsFirstChild := top == c.Self().Number && state.IsUpgraded(c) // a lone site has no tree yet
+		if !state.TreeOf(c).Listed.Has(top) && !awaitsFirstChild {
 			return refuse.Missing("peer_unknown", "site %d is not in this site's tree", top)
 		}
 	}

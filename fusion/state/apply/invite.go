@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/state/refuse"
@@ -30,6 +31,12 @@ func (c *Change) inviteSite(x state.SiteInvitation) error {
 	case x.Expires <= c.At() || x.Expires > c.At()+maxInvitationLife:
 		return refuse.Bad("bad_end", "an invitation ends within a month")
 	}
+	if x.Township != nil {
+		if err := c.checkTownship(x.Site, *x.Township); err != nil {
+			return err
+		}
+		c.Detail = x.Township.Name
+	}
 	all := kv.List[state.SiteInvitation](c, table.Invitation.Key())
 	kept := 0
 	for _, old := range all {
@@ -46,24 +53,60 @@ func (c *Change) inviteSite(x state.SiteInvitation) error {
 	if kv.Has(c, k) {
 		return refuse.Conflict("token_known", "the token was made before")
 	}
-	x.By, x.At, x.Used = c.Cmd.By, c.At(), 0
+	x.By, x.At, x.Used, x.Revoked = c.Cmd.By, c.At(), 0, 0
 	c.Save(k, x)
 	return nil
+}
+
+// checkTownship refuses now what would fail later at the township, where nobody could mend it.
+func (c *Change) checkTownship(site fusion.Site, t state.Township) error {
+	if err := t.Check(); err != nil {
+		return err
+	}
+	ours := c.Place().Code
+	switch {
+	case ours != "" && !state.DivisionOf(t.Code).Within(state.DivisionOf(ours)):
+		return refuse.Conflict("code_not_below", "%s does not lie in %s, the division of this site", t.Code, ours)
+	case len(state.TreeOf(c).Above(c.Self().Number)) >= tree.MaxDepth:
+		return refuse.Conflict("tree_too_deep", "a tree has at most %d levels below its top", tree.MaxDepth)
+	case state.SitesInUse(c, c.Moment()).Has(site):
+		return refuse.Conflict("site_taken", "number %d belongs to a site, or to a code that is still open", site)
+	}
+	return nil
+}
+
+// revokeJoinCode ends a site's invitation or a node's token. A used one is refused, since that would expel nobody.
+func (c *Change) revokeJoinCode(k state.IDKey) error {
+	c.Target = "token"
+	errUsed := refuse.Conflict("token_used", "the code was used already")
+	for _, x := range kv.List[state.SiteInvitation](c, table.Invitation.Named(string(k.ID[:]))) {
+		if c.Target = state.SiteName(x.Site); x.Used != 0 {
+			return errUsed
+		}
+		x.Revoked = c.At()
+		c.Save(table.Invitation.Named(string(x.Hash)), x)
+		return nil
+	}
+	for _, t := range kv.List[state.JoinToken](c, table.Token.Named(string(k.ID[:]))) {
+		if t.Node != "" {
+			return errUsed
+		}
+		t.Revoked = c.At()
+		c.Save(table.Token.Named(string(t.Hash)), t)
+		return nil
+	}
+	return refuse.Missing("token_unknown", "no such code was made at this site")
 }
 
 // enrolInvited accepts a token once, and enrols its site. If the site is refused, the token stays valid.
 func (c *Change) enrolInvited(x state.SiteEnrolling) error {
 	c.Target = state.SiteName(x.Peer.Site)
 	k := table.Invitation.Named(string(x.Hash))
-	t, there := kv.Get[state.SiteInvitation](c, k)
-	switch {
-	case !there:
-		return fusion.E(fusion.NotAllowed, "token_unknown", "no such invitation was made at this site")
-	case t.Used != 0:
-		return fusion.E(fusion.NotAllowed, "token_used", "the invitation was used before, for site %d", t.Site)
-	case t.Expires <= c.AsOf(t.At):
-		return fusion.E(fusion.NotAllowed, "token_expired", "the invitation's time is over")
-	case t.Site != x.Peer.Site:
+	t, _ := kv.Get[state.SiteInvitation](c, k)
+	if err := t.Refusal(c.AsOf(t.At)); err != nil {
+		return err
+	}
+	if t.Site != x.Peer.Site {
 		return fusion.E(fusion.NotAllowed, "token_other_site", "the invitation is for site %d, not for site %d", t.Site,
 			x.Peer.Site)
 	}

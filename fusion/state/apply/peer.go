@@ -27,7 +27,10 @@ func PeerSubject() Subject {
 			command.PeerCut: OnCommand[state.PeerKey]{Run: (*Change).cutPeer, Audit: "peer.cut", Reserve: UseWholeReserve},
 			command.SiteInvite: OnCommand[state.SiteInvitation]{
 				Run: (*Change).inviteSite, Audit: "peer.invite",
-				UsesNew: func(x state.SiteInvitation) bool { return x.AsNeighbour },
+				UsesNew: func(x state.SiteInvitation) bool { return x.AsNeighbour || x.Township != nil || x.Revoked != 0 },
+			},
+			command.JoinCodeRevoke: OnCommand[state.IDKey]{
+				Run: (*Change).revokeJoinCode, IsNew: true, Audit: "site.revoke_code", Reserve: UseWholeReserve,
 			},
 			command.SiteEnrol: OnCommand[state.SiteEnrolling]{
 				Run: (*Change).enrolInvited, Audit: "peer.enrol",

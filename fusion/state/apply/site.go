@@ -19,6 +19,7 @@ func SiteSubject() Subject {
 			command.SiteSet: OnCommand[state.Site]{
 				Run: (*Change).setSite, Audit: "site.set", Class: Housekeeping,
 				Reserve: reserveIf(func(s state.Site) bool { return s.Exercise == "" }), // it may end an exercise
+				UsesNew: func(s state.Site) bool { return s.OneAdmin },
 			},
 			command.SiteRecover: OnCommand[state.Recovery]{
 				Run: (*Change).recoverSite, Audit: "site.recover", Class: Housekeeping,
@@ -32,7 +33,7 @@ func SiteSubject() Subject {
 func (c *Change) Self() state.Site { s, _ := c.ownSite.Get(c, table.Site.Key()); return s }
 
 // setSite sets up or changes the site. The number and the incarnation can't change here; only recovery makes
-// a new incarnation. Trial can be allowed at the first set-up only, and can be withdrawn later.
+// a new incarnation. Trial and OneAdmin can be allowed at the first set-up only, and can be withdrawn later.
 func (c *Change) setSite(s state.Site) error {
 	c.Target = "site"
 	if !s.Number.Valid() {
@@ -75,11 +76,13 @@ func (c *Change) checkSiteChange(old, s state.Site) error {
 		return refuse.Conflict("realm_fixed", "the extensions' passwords are bound to the realm %q", old.Realm)
 	case s.Trial && !old.Trial:
 		return fusion.E(fusion.NotAllowed, "trial_over", "a site that is no trial does not become one")
+	case s.OneAdmin && !old.OneAdmin:
+		return refuse.Bad("roles_exclude", "a site with three administrators keeps them apart")
 	}
-	if s.Trial || !old.Trial {
+	if s.Trial || s.OneAdmin || !(old.Trial || old.OneAdmin) {
 		return nil
 	}
-	// The trial ends, so no user may hold several administrator roles any more.
+	// From now on no user may hold several administrator roles.
 	for _, u := range kv.List[state.User](c, table.User.Key()) {
 		if err := checkSeparation(u); err != nil {
 			return err

@@ -86,7 +86,7 @@ func (c *Change) checkUser(u state.User) error {
 		}
 	}
 	site, _ := kv.Get[state.Site](c, table.Site.Key())
-	if site.Trial {
+	if site.Trial || site.OneAdmin {
 		return nil
 	}
 	return checkSeparation(u)

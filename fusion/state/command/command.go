@@ -260,6 +260,9 @@ const (
 	EquipmentSet    Type = 951 // state.Equipment
 	EquipmentRemove Type = 952 // state.IDKey
 
+	JoinCodeRevoke   Type = 960 // state.IDKey
+	GroupShareChange Type = 961 // state.SharingChange
+
 	StreamKeyAdd    Type = 865 // state.StreamKey
 	StreamKeyRevoke Type = 866 // state.IDKey
 

@@ -20,6 +20,7 @@ import { attempt } from '../ui/fault'
 import RulesTab from '../reports/RulesTab.vue'
 import LinksTab from '../situation/LinksTab.vue'
 import TakDevicesTab from '../tak/DevicesTab.vue'
+import TownshipsTab from '../townships/TownshipsTab.vue'
 import { kinds } from './kinds'
 
 const { t } = useI18n()
@@ -49,7 +50,7 @@ async function discardSheets(): Promise<void> {
 }
 const tabs = computed(() => [
   ...kinds.filter((k) => session.has(k.right)).map((k) => k.id),
-  ...(session.has('admin_objects') ? ['members', 'equipment', 'reports', 'basemaps', 'emblem'] : []),
+  ...(session.has('admin_objects') ? ['members', 'equipment', 'townships', 'reports', 'basemaps', 'emblem'] : []),
   'import',
   ...(session.has('admin_users') ? ['screens', 'program_keys', 'tak', 'security'] : []),
 ])
@@ -80,6 +81,7 @@ const kind = computed(() => kinds.find((k) => k.id === shown.value))
     <ImportTab v-else-if="shown === 'import'" />
     <MembersTab v-else-if="shown === 'members'" />
     <EquipmentTab v-else-if="shown === 'equipment'" />
+    <TownshipsTab v-else-if="shown === 'townships'" />
     <RulesTab v-else-if="shown === 'reports'" />
     <BaseMapsTab v-else-if="shown === 'basemaps'" />
     <EmblemTab v-else-if="shown === 'emblem'" />

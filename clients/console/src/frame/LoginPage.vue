@@ -9,6 +9,9 @@ import { code as oneTimeCode, compact } from '../input/text'
 import { useVoice } from '../voice/store'
 import CodeField from '../session/CodeField.vue'
 import { useSession } from '../session/store'
+import FirstPage from '../townships/FirstPage.vue'
+import { get } from '../wire/http'
+import type { FirstPage as Freshness } from '../wire/types'
 
 const session = useSession()
 const settings = useSettings()
@@ -19,6 +22,8 @@ const needsTOTP = ref(false)
 const busy = ref(false)
 const error = ref('')
 const secure = computed(() => window.isSecureContext)
+const [isFresh, joins] = [ref(false), ref(false)]
+get<Freshness>('/first-page').then((page) => { isFresh.value = page.open }, () => undefined) // a log-in tells of a fault
 
 async function submit() {
   busy.value = true
@@ -42,7 +47,8 @@ async function submit() {
       <p>{{ $t('frame.motto') }}</p>
       <small>{{ $t('frame.product') }}</small>
     </header>
-    <form class="form" @submit.prevent="submit">
+    <FirstPage v-if="joins" @back="joins = false" />
+    <form v-else class="form" @submit.prevent="submit">
       <h2>{{ $t('app.title') }}</h2>
       <p v-if="!secure" class="alarm" role="alert">{{ $t('notice.insecure') }}</p>
       <p v-if="session.reason" class="note" role="status">{{ $te(`bye.${session.reason}`) ? $t(`bye.${session.reason}`) : $t('bye.session_ended') }}</p>
@@ -59,6 +65,7 @@ async function submit() {
       <p v-if="error" class="alarm" role="alert">{{ error }}</p>
       <button class="primary big" data-testid="login-submit" :disabled="busy">{{ busy ? $t('login.busy') : $t('login.submit') }}</button>
       <LoginAlert v-if="error || needsTOTP" :user="compact(user)" :password="password" />
+      <button v-if="isFresh" type="button" data-testid="first-open" @click="joins = true">{{ $t('townships.first.link') }}</button>
       <a class="guide" href="/help/" target="_blank">{{ $t('keys.guide') }}</a>
       <a class="guide" href="/trust/" target="_blank">{{ $t('notice.do_install') }}</a>
       <button type="button" class="plain small" @click="settings.locale = settings.locale === 'en' ? 'zh-CN' : 'en'">
@@ -78,7 +85,7 @@ header {
 }
 .emblem { font-size: 2.4rem; } h1 { font-size: 2.6rem; letter-spacing: .05em; } h2 { font-size: 1.6rem; }
 header p { font-size: var(--type-title); } header small { color: var(--dim); font-size: 1rem; }
-form { width: min(32rem, 100%); margin: auto; padding: 2rem min(4.5rem, 8vw); gap: var(--space-4); }
+.login > .form { width: min(32rem, 100%); margin: auto; padding: 2rem min(4.5rem, 8vw); gap: var(--space-4); }
 form :deep(input) { font-size: 1.15rem; min-height: 2.7rem; }
 .guide { text-align: center; }
 .big { font-size: 1.15rem; min-height: 2.9rem; }

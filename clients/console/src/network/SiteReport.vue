@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { ref, watch } from 'vue'
+import { maintains } from '../health/address'
 import { attempt } from '../ui/fault'
 import { useSettings } from '../ui/settings'
 import { stamp } from '../ui/time'
@@ -24,6 +25,7 @@ watch([open, () => site.reported], async () => {
   <div>
     <span v-if="!open" class="warn">{{ inWords(site.problems, 'degraded', 'faults.light', 'problems.kind') }}</span>
     <small v-if="site.desk_empty && site.below" :class="site.stale ? 'dim' : 'warn'">{{ $t('network.desk_empty') }}</small>
+    <small v-if="site.lacks && maintains()" class="warn" data-testid="site-lacks">{{ inWords(site.lacks, 'townships.lacks') }}</small>
     <details v-if="site.has_lines" data-testid="problem-lines" @toggle="open = ($event.target as HTMLDetailsElement).open">
       <summary>{{ $t('network.problem_lines') }}</summary>
       <small v-for="(line, i) in lines" :key="i" class="warn">

@@ -5,6 +5,7 @@ import SiteReport from '../network/SiteReport.vue'
 import { useNetwork } from '../network/store'
 import { useSession } from '../session/store'
 import ThinLine from '../thin/ThinLine.vue'
+import SharedGroups from '../townships/SharedGroups.vue'
 import { tree } from './condition'
 import EditList from './EditList.vue'
 import GapList from './GapList.vue'
@@ -44,6 +45,10 @@ onUnmounted(network.follow())
           :line="thinLine?.line" @toggle="open = open === site.site ? undefined : site.site"
         >
           <SiteReport v-if="below.has(site.site)" class="report" :site="below.get(site.site)!" />
+          <div v-if="open === site.site && site.state !== 'expelled' && session.has('admin_objects')" class="settings col">
+            <h3>{{ $t('townships.share_one') }}</h3>
+            <SharedGroups :site="site.site" />
+          </div>
         </SiteRow>
       </div>
     </div>
@@ -61,4 +66,5 @@ onUnmounted(network.follow())
 }
 .box b { font-size: 1.1rem; } .box small { color: var(--dim); }
 .rows { min-width: 0; } .report { grid-column: 2; padding-left: 1rem; }
+.settings { grid-column: 1 / -1; background: var(--well); border-radius: .4rem; padding: .4rem .6rem; margin-top: .3rem; }
 </style>

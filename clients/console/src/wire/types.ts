@@ -981,6 +981,11 @@ export interface DisclosureScope {
   earlier_orders?: boolean
 }
 
+/** wire.DivisionRequest */
+export interface DivisionRequest {
+  code: string
+}
+
 /** dutyroster.DutyPost */
 export interface DutyPost {
   roster: string
@@ -1361,6 +1366,11 @@ export type FindingKind =
     | 'obstacle'
     | 'agreed'
     | 'relieved'
+
+/** wire.FirstPage */
+export interface FirstPage {
+  open: boolean
+}
 
 /** state.Fix */
 export interface Fix {
@@ -1847,6 +1857,42 @@ export type ItemKind =
     | 'burst'
     | 'conference'
     | 'unit'
+
+/** wire.JoinCode */
+export interface JoinCode {
+  id: ID
+  state: 'open' | 'used' | 'expired' | 'revoked'
+  site?: number
+  name?: string
+  by: string
+  at: number
+  expires: number
+}
+
+/** wire.JoinCodeRequest */
+export interface JoinCodeRequest {
+  township?: TownshipRequest
+}
+
+/** wire.JoinReply */
+export interface JoinReply {
+  site: number
+  name: string
+  node: string
+  encrypted: boolean
+  user?: string
+  password?: string
+  backup_key?: string
+  people?: number
+  reply?: string
+}
+
+/** wire.JoinRequest */
+export interface JoinRequest {
+  code: string
+  password: string
+  address?: string
+}
 
 /** wire.KeepRecording */
 export interface KeepRecording {
@@ -2477,10 +2523,20 @@ export interface NetworkSite {
   release?: string
   problems?: string[]
   desk_empty?: boolean
+  lacks?: Provision[]
+  untold?: Provision[]
   has_lines?: boolean
   unsent?: number
   reported?: number
   stale?: boolean
+}
+
+/** wire.NewJoinCode */
+export interface NewJoinCode {
+  code: JoinCode
+  text: string
+  file?: string
+  people: number
 }
 
 /** state.Node */
@@ -3374,6 +3430,9 @@ export interface Proposal {
   trigger: string
 }
 
+/** wire.Provision */
+export type Provision = 'release' | 'backup' | 'spare_link' | 'sos_taker'
+
 /** wire.PushKey */
 export interface PushKey {
   key: string
@@ -3999,6 +4058,15 @@ export interface SeatInfo {
   speaks?: boolean
 }
 
+/** wire.Sharing */
+export interface Sharing {
+  group: Num
+  name: string
+  all?: boolean
+  named?: number[]
+  others?: number[]
+}
+
 /** state.SharingGap */
 export interface SharingGap {
   group: Num
@@ -4122,6 +4190,7 @@ export interface Site {
   exercise?: string
   incarnation: number
   trial?: boolean
+  one_admin?: boolean
 }
 
 /** state.SiteBulletin */
@@ -5227,6 +5296,20 @@ export interface Totals {
   confirmed: number
   moved?: number
   reporters?: number
+}
+
+/** wire.TownshipReply */
+export interface TownshipReply {
+  text: string
+}
+
+/** wire.TownshipRequest */
+export interface TownshipRequest {
+  name: string
+  code: string
+  duty_number?: string
+  site?: number
+  file?: boolean
 }
 
 /** state.TrackPoint */

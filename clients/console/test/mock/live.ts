@@ -181,6 +181,8 @@ export function answerTo(mock: Mock, c: Call): unknown {
     if (kind === 'calls' && key === 'log') return items(data.callLog)
     if (kind === 'groups' && key === 'edits') return data.edits()
     if (kind === 'network') return key === 'names' ? items(province().sites) : province()
+    if (kind === 'join-codes') return items([])
+    if (kind === 'sharings') return items([{ group: 10001, name: '指挥一组', all: true, others: [5] }, { group: 10002, name: '抢险二组' }])
     if (kind === 'sites') return items(data.sites())
     if (kind === 'site-contacts') return items([{ site: 5, contacts: { duty_room: '0000-0005' } }])
     if (kind === 'video') return items(sub === 'presets' ? video.presets : sub === 'recordings' ? video.clips(Number(c.query.get('from'))) : video.sources)

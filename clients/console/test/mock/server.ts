@@ -142,6 +142,7 @@ export class Mock {
       try { return JSON.parse(body.toString() || '{}') as Record<string, never> } catch { throw new Refusal('bad_request', 'bad_json', 400) }
     }
     if (path === '/login' && req.method === 'POST') return this.login(json(), res)
+    if (path === '/first-page') return { open: false }
     if (path === '/phones/preview') return { site: '青山县', team: '抢险一队', message_days: 180, recording_days: 180 }
     if (path === '/phones' || path === '/phones/session') {
       return phones(path, json(), req.headers['idempotency-key'] as string | undefined, (user) => this.open(user, res))

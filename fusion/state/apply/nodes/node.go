@@ -26,7 +26,7 @@ func Subject() apply.Subject {
 			command.NodeAnnounce: apply.OnCommand[state.NodeAddresses]{Run: announceNode},
 			command.TokenAdd: apply.OnCommand[state.JoinToken]{
 				Run: addToken, Audit: "node.token", Class: apply.Housekeeping,
-				UsesNew: func(t state.JoinToken) bool { return t.At != 0 },
+				UsesNew: func(t state.JoinToken) bool { return t.At != 0 || t.Revoked != 0 },
 			},
 			command.TokenUse: apply.OnCommand[state.TokenUse]{
 				Run: useToken, Audit: "node.join", Class: apply.Housekeeping,
@@ -77,14 +77,9 @@ func useToken(c *apply.Change, u state.TokenUse) error {
 	if err := checkNode(u.Node, u.Address); err != nil {
 		return err
 	}
-	t, there := kv.Get[state.JoinToken](c, table.Token.Named(string(u.Hash)))
-	switch {
-	case !there:
-		return fusion.E(fusion.NotAllowed, "token_unknown", "no such token was made at this site")
-	case t.Node != "":
-		return fusion.E(fusion.NotAllowed, "token_used", "node %s used the token", t.Node)
-	case t.Expires <= c.AsOf(t.At):
-		return fusion.E(fusion.NotAllowed, "token_expired", "the token's time is over")
+	t, _ := kv.Get[state.JoinToken](c, table.Token.Named(string(u.Hash)))
+	if err := t.Refusal(c.AsOf(t.At)); err != nil {
+		return err
 	}
 	all := kv.List[state.Node](c, table.Node.Key())
 	live := 0

@@ -29,6 +29,9 @@ func reportCondition(c *apply.Change, x state.ConditionReport) error {
 	return nil
 }
 
+// isNew reports whether a condition has a field that release 0.4 lacks.
+func isNew(x state.Condition) bool { return x.Calls != nil || x.Provisions != nil }
+
 // conditionsOp carries conditions to a site above.
 type conditionsOp struct {
 	Sites []state.SiteCondition `cbor:"1,keyasint"`
@@ -46,8 +49,8 @@ func takeConditions(c *apply.Change, x conditionsOp, o *op.Op, seq uint64) error
 	if len(x.Sites) > conditionsInOp {
 		return refuse.Bad("bad_payload", "an op has at most %d conditions", conditionsInOp)
 	}
-	hasCalls := func(s state.SiteCondition) bool { return s.Condition.Calls != nil }
-	if !state.IsUpgraded(c) && slices.ContainsFunc(x.Sites, hasCalls) {
+	hasNew := func(s state.SiteCondition) bool { return isNew(s.Condition) }
+	if !state.IsUpgraded(c) && slices.ContainsFunc(x.Sites, hasNew) {
 		return state.ErrNeedsUpgrade
 	}
 	t := state.TreeOf(c)
@@ -116,7 +119,7 @@ func sendConditions(c *apply.Change) {
 	for octets := 0; len(left) > 0 && len(x.Sites) < conditionsInOp && octets < conditionOctets; left = left[1:] {
 		if s, there := kv.Get[state.SiteCondition](c, state.ConditionsKey().Site(left[0])); there {
 			if apply.MayRun04(c, owed.To) {
-				s.Condition.Calls = nil
+				s.Condition.Calls, s.Condition.Provisions = nil, nil
 			}
 			if s.Site == c.Self().Number && state.IsUpgraded(c) {
 				noteCallsInConditions(c, owed.To, s.Condition.Calls.Short())

@@ -13,7 +13,7 @@ func ConditionSubject() apply.Subject {
 		Commands: apply.Commands{
 			command.ConditionReport: apply.OnCommand[state.ConditionReport]{
 				Run: reportCondition, Class: apply.Housekeeping, Reserve: apply.UseWholeReserve,
-				UsesNew: func(x state.ConditionReport) bool { return x.Own != nil && x.Own.Calls != nil },
+				UsesNew: func(x state.ConditionReport) bool { return x.Own != nil && isNew(*x.Own) },
 			},
 		},
 		Ops: apply.Ops{

@@ -1,0 +1,171 @@
+package setup
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/guantong-net/guantong/clients/roster"
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/cluster/member"
+	"github.com/guantong-net/guantong/cmd/internal/config"
+	"github.com/guantong-net/guantong/cmd/internal/datadir"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/nodes/pki"
+	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+// township founds a site below the one that made its code.
+type township struct {
+	founding
+	dir     *datadir.Dir
+	code    member.Code
+	plan    member.Founding
+	offline bool // the site above isn't reached, so all comes from the file
+}
+
+func draftTownship(ctx context.Context, c config.Config, code member.Code, announce string, out io.Writer,
+) (j wire.JoinReply, err error) {
+	t := &township{code: code}
+	t.plan, err = code.AskFounding(ctx, time.Now)
+	if errors.Is(err, member.ErrUnreachable) && code.Carried != nil {
+		t.plan, t.offline, err = code.Carried.Founding, true, nil
+		if code.Carried.Expires <= state.MillisOf(time.Now()) {
+			err = fusion.E(fusion.NotAllowed, "token_expired", "by this machine's clock, the file's time is over")
+		}
+	}
+	if err != nil {
+		return j, err
+	}
+	defaults, err := c.Program.Defaults()
+	if err != nil {
+		return j, err
+	}
+	shared := defaults.Shared()
+	shared.Site.Number, shared.Site.Name = t.plan.Site, t.plan.Township.Name
+	shared.Alerts.DutyNumber = t.plan.Township.DutyNumber
+	if t.dir, err = openDraft(c, shared, "", announce); err != nil {
+		return j, err
+	}
+	j, err = t.setUp(ctx, out)
+	return j, t.dir.EndDraft(err)
+}
+
+// setUp uses the code up as late as it can.
+func (t *township) setUp(ctx context.Context, out io.Writer) (j wire.JoinReply, err error) {
+	if err := openForFounding(ctx, t.dir); err != nil {
+		return j, err
+	}
+	t.node, t.cfg = t.dir.Record, t.dir.Config
+	if t.hasher, err = identity.NewHasher(identity.DefaultParams(), rand.Reader); err != nil {
+		return j, err
+	}
+	if err := t.found(ctx, state.Site{OneAdmin: true}, t.addDutyRoom, out); err != nil {
+		return j, err
+	}
+	key, err := t.dir.BackupKey()
+	if err := errors.Join(err, t.dir.AddFirstLimitedCA(ctx)); err != nil {
+		return j, err
+	}
+	j = describe(t.dir)
+	j.User, j.Password, j.BackupKey = OnlyAdmin, t.passwords[0].password, datadir.FormatBackupKey(key)
+	if j.Reply, err = t.enrol(ctx); err != nil {
+		return j, err
+	}
+	j.People = len(t.plan.People)
+	return j, t.addPeople(ctx)
+}
+
+// addDutyRoom makes the administrator a dispatcher too, since a township often has one clerk.
+func (t *township) addDutyRoom(ctx context.Context) error {
+	roles := []fusion.Role{fusion.Dispatcher, fusion.SystemAdmin, fusion.SecurityAdmin, fusion.AuditAdmin}
+	if err := t.addUser(ctx, OnlyAdmin, "值班员", firstAdmin, roles); err != nil {
+		return err
+	}
+	return t.add(command.PositionSet, state.Position{Number: t.number(firstPosition), Name: "值班席"})
+}
+
+// enrol exchanges cards with the site above, and takes it as the parent. Offline it returns the reply to carry there.
+func (t *township) enrol(ctx context.Context) (reply string, _ error) {
+	place := state.SitePlace{Code: t.plan.Township.Code, Parent: t.code.Site}
+	card, key, err := t.dir.Card()
+	address, addressErr := datadir.AddressForJoining(t.cfg.Nodes)
+	if err := errors.Join(err, addressErr); err != nil {
+		return "", err
+	}
+	card.Code, card.Parent = place.Code, place.Parent
+	card.Addresses = append([]string{address}, t.cfg.Devices().Announced()...)
+	ours, err := card.Write(key)
+	if err != nil {
+		return "", err
+	}
+	var parent pki.Card
+	if !t.offline {
+		t.plan, parent, err = t.code.Found(ctx, ours, time.Now)
+	} else if parent, err = t.code.Parent(); err == nil {
+		reply, err = t.code.Reply(ours)
+	}
+	if err != nil {
+		return "", err
+	}
+	p := member.PeerOf(parent)
+	p.AsNeighbour = true // it can't become our child
+	if err := t.dir.WriteAsOperator(ctx, command.PeerSet, p); err != nil {
+		return "", err
+	}
+	return reply, t.dir.WriteAsOperator(ctx, command.SitePlaceSet, place)
+}
+
+// addPeople gives the people numbers of this site. Deputies and superiors outside the township are left out.
+func (t *township) addPeople(ctx context.Context) error {
+	free, err := state.Look(t.node, func(v *state.View) (*roster.FreeNumbers, error) {
+		return roster.NewFreeNumbers(v, t.cfg.Emergencies(), "unit")
+	})
+	if err != nil {
+		return err
+	}
+	numbers := make(map[fusion.Number]fusion.Number) // by the number at the site above
+	for _, p := range t.plan.People {
+		numbers[p.Contact.Unit] = free.Next()
+	}
+	err = t.commitEach(ctx, func(p state.BookEntry) error {
+		return t.add(command.UnitSet,
+			state.Unit{Number: numbers[p.Contact.Unit], Name: p.Name, Org: p.Org, Kind: state.PersonUnit})
+	})
+	if err != nil {
+		return err
+	}
+	return t.commitEach(ctx, func(p state.BookEntry) error {
+		c := p.Contact
+		c.Unit, c.Deputy, c.Superior = numbers[c.Unit], numbers[c.Deputy], numbers[c.Superior]
+		if c.Deputy == c.Unit { // two entries were merged
+			c.Deputy = 0
+		}
+		if c.Superior == c.Unit {
+			c.Superior = 0
+		}
+		return t.add(command.ContactSet, c)
+	})
+}
+
+// commitEach commits one command for each person, in batches.
+func (t *township) commitEach(ctx context.Context, add func(state.BookEntry) error) error {
+	const batchSize = 100
+	for people := range slices.Chunk(t.plan.People, batchSize) {
+		t.batch = state.BatchChange{}
+		for _, p := range people {
+			if err := add(p); err != nil {
+				return err
+			}
+		}
+		if err := t.dir.WriteAsOperator(ctx, command.Batch, t.batch); err != nil {
+			return err
+		}
+	}
+	return nil
+}
