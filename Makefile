@@ -20,10 +20,10 @@ export NODE_OPTIONS ?= --max-semi-space-size=64
 
 MAKEFLAGS += --no-print-directory
 
-.PHONY: run demo picture build programs page console package clean deps fuzz cross audit
+.PHONY: run demo picture build programs page console package image clean deps fuzz cross audit
 .PHONY: check lint format vet staticcheck lint-console check-page
 .PHONY: test test-short test-console test-all test-calm test-large test-race test-alone test-desk test-package
-.PHONY: test-programs test-path calculations
+.PHONY: test-image test-programs test-path calculations
 
 # run starts one node with everything embedded in ./data.
 run:
@@ -56,9 +56,15 @@ page:
 console:
 	cd $(CONSOLE) && npm ci --no-audit --no-fund --silent && npm run build
 
-# package writes a .deb, an .rpm and a .tar.gz for each processor into bin, with checksums. It needs rpmbuild.
+# package writes a .deb, an .rpm and a .tar.gz for each processor into bin, and the images, with checksums. It needs
+# rpmbuild, and what image needs.
 package: page
 	cmd/guantong/packaging/build -release amd64 arm64 loong64
+
+# image writes only the images for containers. It needs mmdebstrap, buildah and a mirror of Debian, but no daemon.
+IMAGES ?= amd64 arm64
+image: page
+	cmd/guantong/packaging/build -image $(IMAGES)
 
 clean:
 	rm -rf bin $(CONSOLE)/node_modules
@@ -229,6 +235,12 @@ test-package: package
 	@.ci/deps debootstrap ffmpeg iproute2
 	cmd/guantong/packaging/test bin/guantong_*_$$(dpkg --print-architecture).deb
 	cmd/guantong/packaging/test-rpm bin/guantong-*.$$(uname -m).rpm
+
+# test-image runs this processor's image by Podman, and talks there. QEMU runs the other's programs. It needs root.
+test-image:
+	@.ci/deps mmdebstrap distro-info-data buildah binutils podman podman-compose runc iptables iproute2 procps qemu-user ffmpeg libhamlib-utils curl jq
+	@$(MAKE) image
+	cmd/guantong/packaging/test-image bin/compose.yaml bin/guantong_*.image.tar.xz
 
 # audit asks the public databases for known vulnerabilities in the Go code that we call, and in the pages' libraries.
 # It needs a network.

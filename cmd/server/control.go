@@ -153,6 +153,7 @@ func (s *server) openControl(context.Context) error {
 			"capture": s.equipment.answerCapture,
 		},
 		commands: map[string]commandHandler{
+			"ready":   func(context.Context, []string) (string, error) { return "ready", s.ready() },
 			"state":   afterName(s.storage.answerState),
 			"reload":  s.equipment.answerReload,
 			"unknown": s.people.unknownNumbers,

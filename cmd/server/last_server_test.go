@@ -9,6 +9,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/sdk"
 	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/cmd/internal/controlapi"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -121,6 +122,9 @@ func TestAnOrderAndAWarningAtTheLastServerOutliveItsRestart(t *testing.T) {
 		_, err := last.API().Raw(t.Context(), http.MethodGet, "/readyz", nil, nil)
 		return err == nil && hasAll(last)
 	})
+	if _, err := controlapi.At(last.Data()).Request(t.Context(), "ready"); err != nil {
+		t.Error("a container's health check fails at the last server:", err)
+	}
 
 	last.Process.Kill()
 	r.Restart(last)

@@ -54,6 +54,17 @@ func statusCommand() cmdline.Command {
 	}
 }
 
+// readyCommand is a container's health check. Unlike status, it succeeds at a site's last server.
+func readyCommand() cmdline.Command {
+	return cmdline.Command{
+		Name: "ready", Summary: "Fail unless the running server can do its work, as /readyz does.",
+		Example: "guantong ready",
+		Run: cmdline.AtServer(func(ctx context.Context, c config.Config, call cmdline.Call) error {
+			return call.Print(controlapi.At(c.Data).Request(ctx, "ready"))
+		}),
+	}
+}
+
 var stillStarting = problem.Say("本节点正在启动，请过几秒再查。", "This node is still starting. Ask again in a few seconds.")
 
 // status prints the running server's status, and fails if the server reports a fault.
