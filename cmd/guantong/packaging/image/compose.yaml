@@ -20,7 +20,7 @@ services:
       - /mnt/key:/mnt/key:z
       # Another disk for backups:
       # - /mnt/stick:/mnt/stick:z
-    restart: unless-stopped
+    restart: always
     stop_grace_period: 90s
     read_only: true
     cap_drop: [ALL]
