@@ -238,9 +238,9 @@ test-package: package
 
 # test-image runs this processor's image by Podman, and talks there. QEMU runs the other's programs. It needs root.
 test-image:
-	@.ci/deps mmdebstrap distro-info-data buildah binutils podman podman-compose runc iptables iproute2 procps qemu-user ffmpeg libhamlib-utils curl jq
+	@.ci/deps mmdebstrap distro-info-data buildah binutils podman docker-compose runc iptables iproute2 procps qemu-user ffmpeg libhamlib-utils curl jq
 	@$(MAKE) image
-	cmd/guantong/packaging/test-image bin/compose.yaml bin/guantong_*.image.tar.xz
+	cmd/guantong/packaging/test-image bin/compose.yaml bin/guantong_*.image.tar.gz
 
 # audit asks the public databases for known vulnerabilities in the Go code that we call, and in the pages' libraries.
 # It needs a network.
