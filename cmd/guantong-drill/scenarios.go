@@ -14,6 +14,7 @@ import (
 	"github.com/guantong-net/guantong/testbed/drill/radios"
 	"github.com/guantong-net/guantong/testbed/drill/replies"
 	"github.com/guantong-net/guantong/testbed/drill/review"
+	"github.com/guantong-net/guantong/testbed/drill/rollout"
 	"github.com/guantong-net/guantong/testbed/drill/scene"
 	"github.com/guantong-net/guantong/testbed/drill/servers"
 	"github.com/guantong-net/guantong/testbed/drill/sipradios"
@@ -113,6 +114,9 @@ var scenarios = []harness.Scenario{
 	{Kind: "run", Name: "radio-gateways", Prepare: sipradios.Prepare,
 		What: "baresip is a SIP radio gateway in each way of keying: every burst is heard whole in both directions, " +
 			"and the line returns after restarts and the death of a node"},
+	{Kind: "run", Name: "rollout", Needs: harness.OwnNetwork, Prepare: harness.Plain(rollout.Run),
+		What: "a county sets up three servers, five townships, a Beidou link and a radio gateway on pages, with one " +
+			"command for each box: an SOS comes up from each township, and a warning goes down"},
 	{Kind: "run", Name: "sip-video", Prepare: harness.Plain(sipvideo.Run),
 		What: "baresip and linphone are video telephones: pictures decode at both ends, the source is switched during " +
 			"the call, the call is recorded, and a telephone without H.264 gets sound alone"},

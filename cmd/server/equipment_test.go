@@ -163,12 +163,7 @@ func deviceServer(t *testing.T, terminal *peer.BeidouTerminal) (address string) 
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	noError(t, err)
 	t.Cleanup(func() { _ = l.Close() })
-	go func() {
-		for conn, err := l.Accept(); err == nil; conn, err = l.Accept() {
-			_ = terminal.Serve(conn) // until the server closes its end
-			_ = conn.Close()
-		}
-	}()
+	go terminal.ServeTCP(l)
 	return "tcp://" + l.Addr().String()
 }
 

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"net"
 	"slices"
 	"strconv"
 	"strings"
@@ -377,4 +378,12 @@ func (t *BeidouTerminal) Report(from uint32, at time.Time, lat, lon float64) {
 // ServePTY serves on a pseudoterminal until ctx ends, and returns its path, such as /dev/pts/7.
 func (t *BeidouTerminal) ServePTY(ctx context.Context) (path string, err error) {
 	return servePTY(ctx, func(port io.ReadWriter) { _ = t.Serve(port) })
+}
+
+// ServeTCP offers the terminal as a serial device server does, until the listener is closed.
+func (t *BeidouTerminal) ServeTCP(l net.Listener) {
+	for conn, err := l.Accept(); err == nil; conn, err = l.Accept() {
+		_ = t.Serve(conn) // until the other end closes
+		_ = conn.Close()
+	}
 }

@@ -288,3 +288,18 @@ func Rerun() (status int, done bool) {
 	}
 	return 0, true
 }
+
+// Box is a machine with its own network namespace, and so with all ports free.
+type Box struct {
+	Host   string
+	Within []string // the command that runs a program there
+}
+
+// NewBoxes makes machines that reach each other and this process. A drill that uses it starts no site apart.
+func NewBoxes(ctx context.Context, n int) (list []Box, _ error) {
+	w, err := newNetwork(ctx, Config{Nodes: n})
+	for i := 0; i < n && err == nil; i++ {
+		list = append(list, Box{w.address(i).String(), w.within(i)})
+	}
+	return list, err
+}
