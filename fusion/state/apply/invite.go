@@ -79,7 +79,8 @@ func (c *Change) checkTownship(site fusion.Site, t state.Township) error {
 func (c *Change) revokeJoinCode(k state.IDKey) error {
 	c.Target = "token"
 	errUsed := refuse.Conflict("token_used", "the code was used already")
-	for _, x := range kv.List[state.SiteInvitation](c, table.Invitation.Named(string(k.ID[:]))) {
+	if found := kv.List[state.SiteInvitation](c, table.Invitation.Named(string(k.ID[:]))); len(found) > 0 {
+		x := found[0]
 		if c.Target = state.SiteName(x.Site); x.Used != 0 {
 			return errUsed
 		}
@@ -87,7 +88,8 @@ func (c *Change) revokeJoinCode(k state.IDKey) error {
 		c.Save(table.Invitation.Named(string(x.Hash)), x)
 		return nil
 	}
-	for _, t := range kv.List[state.JoinToken](c, table.Token.Named(string(k.ID[:]))) {
+	if found := kv.List[state.JoinToken](c, table.Token.Named(string(k.ID[:]))); len(found) > 0 {
+		t := found[0]
 		if t.Node != "" {
 			return errUsed
 		}

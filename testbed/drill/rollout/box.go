@@ -38,7 +38,7 @@ func (b *box) install() error {
 	if err := os.MkdirAll(b.dir, 0o700); err != nil {
 		return err
 	}
-	return os.WriteFile(b.config(), nil, 0o600)
+	return os.WriteFile(b.config(), []byte("# The defaults.\n"), 0o600)
 }
 
 func (b *box) run(ctx context.Context, command string, args ...string) error {

@@ -44,6 +44,7 @@ func (c *county) warn(ctx context.Context) error {
 			Settings: map[string]any{"name": "短信", "url": operator.URL, "plain": true, "answer.status": "code", "answer.taken": []string{"ok"}},
 		}, nil))
 	}
+	harness.Sleep(ctx, 2*time.Second) // a node looks at the record's devices once a second
 	draft := notify.WarningDraft{Hazard: "11B03", Colour: warning.Red, Audience: state.Audience{Duties: []string{"巡查员"}}}
 	err = errors.Join(err, c.dispatcher.Call(ctx, "POST", "/warnings", draft, nil))
 	for i := 0; i < townships && err == nil; i++ {

@@ -162,7 +162,8 @@ func (c *county) addTownships(ctx context.Context) error {
 		}
 		most, c.townAccounts = max(most, k.clicks-before), append(c.townAccounts, account)
 		err = c.Soon(ctx, townName(i)+" has the shared group", time.Minute, func() (bool, error) {
-			return b.admin.Call(ctx, "GET", "/groups/"+sharedGroup.String(), nil, nil) == nil, nil
+			_, found, err := harness.FindItem(ctx, b.admin, "/groups", func(g state.Group) bool { return g.Number == sharedGroup })
+			return found, err
 		})
 		if err != nil {
 			return err

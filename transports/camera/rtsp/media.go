@@ -55,7 +55,8 @@ func findVideo(d *description.Session) (m *description.Media, f format.Format, c
 
 // codecName names a video format. One with a static payload type, such as MPEG-2, needs no name in a description.
 func codecName(f format.Format) string {
-	return cmp.Or(strings.TrimSuffix(f.RTPMap(), "/90000"), f.Codec())
+	static := map[uint8]string{26: "M-JPEG", 32: "MPEG-1/2 Video", 33: "MPEG-TS"}
+	return cmp.Or(strings.TrimSuffix(f.RTPMap(), "/90000"), static[f.PayloadType()], "an unknown codec")
 }
 
 // noting tells the feed of each packet of sound. take is nil if the sound can't be decoded.

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	gosrt "github.com/datarhei/gosrt"
+	"github.com/datarhei/gosrt/packet"
 
 	"github.com/guantong-net/guantong/fusion/video"
 	"github.com/guantong-net/guantong/fusion/video/sound"
@@ -140,7 +141,7 @@ func (d *Door) Addr() net.Addr {
 // admit accepts an expected stream with the right passphrase or address. It refuses handshakes of version 4,
 // which have no stream ID.
 func (d *Door) admit(req gosrt.ConnRequest) (*Stream, gosrt.Conn) {
-	deny := func(s *Stream, why string, code gosrt.RejectionReason) (*Stream, gosrt.Conn) {
+	deny := func(s *Stream, why string, code packet.RejectionReason) (*Stream, gosrt.Conn) {
 		req.Reject(code)
 		d.mu.Lock()
 		d.denied[why]++
@@ -154,20 +155,20 @@ func (d *Door) admit(req gosrt.ConnRequest) (*Stream, gosrt.Conn) {
 		return subtle.ConstantTimeCompare([]byte(s.expected.Stream), []byte(resource(req.StreamId()))) == 1
 	})
 	if i < 0 || req.Version() != handshakeVersion {
-		return deny(nil, "unknown_stream", gosrt.REJX_NOTFOUND)
+		return deny(nil, "unknown_stream", packet.REJX_NOTFOUND)
 	}
 	s := d.streams[i]
 	switch e := s.expected; {
 	case len(e.From) > 0 && !comesFrom(e.From, req.RemoteAddr()):
-		return deny(s, "wrong_address", gosrt.REJX_FORBIDDEN)
+		return deny(s, "wrong_address", packet.REJX_FORBIDDEN)
 	case req.IsEncrypted() != (e.Passphrase != ""):
-		return deny(s, "encryption_differs", gosrt.REJ_UNSECURE)
+		return deny(s, "encryption_differs", packet.REJ_UNSECURE)
 	case e.Passphrase != "" && req.SetPassphrase(e.Passphrase) != nil:
-		return deny(s, "wrong_passphrase", gosrt.REJ_BADSECRET)
+		return deny(s, "wrong_passphrase", packet.REJ_BADSECRET)
 	}
 	conn, err := req.Accept()
 	if err != nil {
-		return deny(s, "broken_handshake", gosrt.REJ_SYSTEM)
+		return deny(s, "broken_handshake", packet.REJ_SYSTEM)
 	}
 	return s, conn
 }
