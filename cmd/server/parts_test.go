@@ -24,7 +24,7 @@ func TestEachPartHasANameOfItsOwn(t *testing.T) {
 func TestEachPartIsGivenAllThePartsThatItUses(t *testing.T) {
 	s := new(server)
 	s.join()
-	setLater := []string{"now", "cert", "otherAddresses"} // by newServer and its steps
+	setLater := []string{"now", "cert", "otherAddresses", "leaveTrial"} // by newServer and its steps
 	parts, addresses := reflect.ValueOf(s).Elem(), make(map[reflect.Type]uintptr)
 	for f, part := range parts.Fields() {
 		if part.Kind() == reflect.Struct {

@@ -207,7 +207,7 @@ describe('a private call', () => {
 
   it('has the talk key while it is answered, and gives it back', async () => {
     const [calls, floor] = [useCalls(), useFloor()]
-    const call = { id: 'c', from: ME, by: 'wang', talk: 'call:c', since: 1, ...toRadio }
+    const call = { id: 'c', from: ME, by: 'wang', talk: 'call:c', since: 1, floor: true, ...toRadio }
     async function keyAfter(state?: string): Promise<string[]> {
       served['/calls'] = { items: state ? [{ ...call, state }] : [] }
       await calls.load()
