@@ -86,6 +86,10 @@ var deadPaths = map[string]deadPath{
 		g, _, _ := analogueRadio(t, d)
 		return g
 	}, transports.FaultTransmitter, "isn't taken", true},
+	"adapter/silent": {adapterThatSays(`{"type":"status","up":false,"why":"the kit is silent"}`),
+		transports.FaultNoAnswer, "the kit is silent", true},
+	"adapter/unreadable": {adapterThatSays(`{"type":"speech","talkgroup":"9","data":"no samples"}`),
+		transports.FaultMisbehaves, "protocol", false},
 	"dmr/silent": {silentDMRMaster, transports.FaultNoAnswer, "", true},
 }
 

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -17,13 +18,14 @@ import (
 
 	"github.com/guantong-net/guantong/fusion/radio"
 	"github.com/guantong-net/guantong/testbed/check/leaks"
+	"github.com/guantong-net/guantong/transports"
 	"github.com/guantong-net/guantong/transports/adapter"
 	"github.com/guantong-net/guantong/transports/adapter/protocol"
 	"github.com/guantong-net/guantong/transports/kind"
 )
 
-// startAdapter plays an adapter on another machine, with one talkgroup.
-func startAdapter(t *testing.T, d radio.Deps) farRadio {
+// connectAdapter plays an adapter on another machine, with one talkgroup. It answers each request with ok.
+func connectAdapter(t *testing.T, d radio.Deps) (transports.Gateway, io.Writer) {
 	const token = "a token of enough length"
 	k, file := adapter.Kind(), filepath.Join(t.TempDir(), "token")
 	devices, err := k.Settings.Devices(&[]adapter.Settings{{Name: "PDT", Role: protocol.Radio, TokenFile: file,
@@ -61,6 +63,20 @@ func startAdapter(t *testing.T, d radio.Deps) farRadio {
 	})
 	t.Cleanup(func() { _ = conn.Close(); answering.Wait() })
 	await(t, "the channel is up", func() bool { return parts.Gateways[0].State().Channels[0].Up })
+	return parts.Gateways[0], conn
+}
+
+func adapterThatSays(line string) func(*testing.T, radio.Deps) transports.Gateway {
+	return func(t *testing.T, d radio.Deps) transports.Gateway {
+		g, conn := connectAdapter(t, d)
+		fmt.Fprintln(conn, line)
+		return g
+	}
+}
+
+func startAdapter(t *testing.T, d radio.Deps) farRadio {
+	_, conn := connectAdapter(t, d)
+	tell := func(m protocol.Message) { _, _ = conn.Write(m.Line()) }
 	return farRadio{
 		say: func(word int) {
 			for _, frame := range wordFrames(word, 16000) {
