@@ -77,6 +77,7 @@ func TestEveryRouteNeedsALogin(t *testing.T) {
 		"post /api/v1/login": true, "get /healthz": true, "get /readyz": true, "get /metrics": true, "get /openapi.yaml": true,
 		"post /api/v1/phones": true, "post /api/v1/phones/session": true, // they take a code or a secret
 		"post /api/v1/phones/preview": true, "post /api/v1/phones/proof": true, // they take a code
+		"get /api/v1/first-page": true, "post /api/v1/first-page": true, // it takes the first password of a fresh server
 		"post /api/v1/login/alert":  true, // it takes a password
 		"post /api/v1/phones/alert": true, // it takes a phone's secret
 	}
