@@ -183,6 +183,8 @@ func (f *Fleet) Command(ctx context.Context, system, number string, verb Verb) e
 		roll.oweStun(number)
 	case verb == Revive && stage == state.StunOwed:
 		roll.stuns.set(number, state.NotStunned)
+	case verb == Revive && stage == state.StunDone: // the radio may obey without being heard
+		roll.stuns.set(number, state.StunTold)
 	}
 	roll.stuns.save(ctx)
 	defer roll.stuns.save(ctx)

@@ -110,3 +110,20 @@ func TestAStunIsSentAgainAsSoonAsItsRadioRegistersUnstunned(t *testing.T) {
 		}
 	})
 }
+
+func TestARadioThatObeyedAReviveUnheardIsNotStunnedAgain(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		n := startNode(t, newRecord(t))
+		n.on.Store(true)
+		_ = n.Command(t.Context(), "PDT", "701", fleet.Stun)
+		n.on.Store(false)
+		if n.Command(t.Context(), "PDT", "701", fleet.Revive) == nil || !n.roll.Of("701").Stunned {
+			t.Fatal("a silent radio counts as revived")
+		}
+		n.roll.Told("701", false)
+		n.roll.Register("701")
+		if time.Sleep(time.Hour); n.roll.Of("701").MayBeLost() || n.asked.Load() != 2 {
+			t.Errorf("%+v, asked %d times", n.roll.Of("701"), n.asked.Load())
+		}
+	})
+}
