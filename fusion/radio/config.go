@@ -102,6 +102,7 @@ type Call struct {
 	Unit      uint32 // the radio's own number, which nobody has verified
 	Name      string // its alias, which nobody has verified
 	Emergency bool
+	Stranger  bool // the radio is stunned, and so may be in a stranger's hands
 }
 
 // Who returns the name and number that the caller claims, for display. It is empty if the caller gives none.

@@ -203,7 +203,7 @@ func (c *Channel) requestFloor(a Action) {
 	}
 	c.firstOfBurst = true
 	s.Request(talk.Request{ID: a.Burst, Ordinary: true, Emergency: a.Emergency, Continued: c.machine.beganDuringOtherSpeech,
-		Name: callerName(c.cfg.Name, c.machine.call)})
+		Stranger: c.machine.call.Stranger, Name: callerName(c.cfg.Name, c.machine.call)})
 }
 
 // handleRadioSpeech handles a packet from the radio side.

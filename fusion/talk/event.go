@@ -23,6 +23,8 @@ type FloorEvent struct {
 	Emergency bool `json:"emergency,omitempty"`
 	// Continued says that the key went down earlier: a radio's talker was refused or cut off, and still talks.
 	Continued bool `json:"continued,omitempty"`
+	// Stranger says that the radio is stunned, and so may be in a stranger's hands.
+	Stranger bool `json:"stranger,omitempty"`
 	// App says that the key is a Mumble app's.
 	App bool `json:"app,omitempty"`
 }
@@ -36,7 +38,9 @@ func (r *room) logEvent(s *seat, kind string, burstID fusion.ID, cause string) {
 	if s != nil {
 		e.Talk, e.Unit, e.Name, e.Net = s.talk, s.unit(), s.name(), s.opt.Net
 		e.Emergency, e.App = s.isEmergency(burstID), s.opt.Via == viaApp
-		e.Continued = slices.ContainsFunc(s.requests, func(q Request) bool { return q.ID == burstID && q.Continued })
+		if i := slices.IndexFunc(s.requests, func(q Request) bool { return q.ID == burstID }); i >= 0 {
+			e.Continued, e.Stranger = s.requests[i].Continued, s.requests[i].Stranger
+		}
 	}
 	r.exchange.journalEvent(e)
 }

@@ -45,6 +45,8 @@ type Request struct {
 	Resume     fusion.ID // a burst that the loss of its node cut off; its talker continues before anybody else
 	// Continued says that the key went down earlier: a radio's talker was refused or cut off, and still talks.
 	Continued bool
+	// Stranger says that the radio is stunned, and so may be in a stranger's hands.
+	Stranger bool
 	// Name is the talker's name, for a leg with several talkers such as a radio net. The default is the leg's
 	// name.
 	Name string

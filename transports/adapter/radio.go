@@ -31,16 +31,17 @@ type raiser func(context.Context, state.Alert) error
 
 // radioRole is the role of a radio system: its talkgroups, and the private calls of its radios.
 type radioRole struct {
-	settings Settings
-	health   *health
-	holder   func(number string) fusion.Number    // 0: a stranger has the radio, or may have
-	isMember func(unit, group fusion.Number) bool // may be nil
-	talked   *lru.Cache[string, protocol.Word]    // the talkgroup of each radio's last burst
-	channels map[protocol.Word]*channel           // by talkgroup; empty for the one channel of Settings.Groups
-	calls    *calls
-	intake   *intake
-	raise    raiser
-	alarms   *quota.Rate // by radio
+	settings  Settings
+	health    *health
+	holder    func(number string) fusion.Number // 0: a stranger has the radio, or may have
+	mayBeLost func(number string) bool
+	isMember  func(unit, group fusion.Number) bool // may be nil
+	talked    *lru.Cache[string, protocol.Word]    // the talkgroup of each radio's last burst
+	channels  map[protocol.Word]*channel           // by talkgroup; empty for the one channel of Settings.Groups
+	calls     *calls
+	intake    *intake
+	raise     raiser
+	alarms    *quota.Rate // by radio
 }
 
 // addRadio adds the role. wait is how long speech waits for its frequency; 0: as usual.
@@ -59,8 +60,9 @@ func (a *Adapter) addRadio(d radio.Deps, wait time.Duration, people owners.Syste
 		return people.Name(number)
 	}
 	d.Standby = a.isShownElsewhere
-	r := &radioRole{settings: s, health: a.health, holder: holder, channels: make(map[protocol.Word]*channel),
-		calls: newCalls(s, d, a.health), raise: raise, alarms: quota.NewRate(1/alarmEvery.Seconds(), 1, time.Now)}
+	r := &radioRole{settings: s, health: a.health, holder: holder, mayBeLost: a.mayBeLost, raise: raise,
+		channels: make(map[protocol.Word]*channel), calls: newCalls(s, d, a.health),
+		alarms: quota.NewRate(1/alarmEvery.Seconds(), 1, time.Now)}
 	r.talked, _ = lru.New[string, protocol.Word](maxHandsets) // fails only for a size below 1
 	r.intake = newIntake(people, a.health, r.store)
 	for talkgroup, c := range s.channels() {
@@ -138,7 +140,9 @@ func (r *radioRole) hearSpeech(s *session, m protocol.Message) error {
 		if m.Talkgroup != "" {
 			r.talked.Add(strings.TrimLeft(string(m.From), "0"), m.Talkgroup)
 		}
-		r.alarmIf(m.Emergency, m, c.receiver.talk(callOf(m)))
+		call := callOf(m)
+		call.Stranger = r.mayBeLost(string(m.From))
+		r.alarmIf(m.Emergency, m, c.receiver.talk(call))
 	case m.Type == protocol.Speech:
 		c.receiver.speech(m.Data)
 	default:

@@ -64,7 +64,7 @@ func (r *receiver) talk(call radio.Call) radio.Call {
 	defer r.mu.Unlock()
 	if sameTalker := call.Unit == 0 || call.Unit == r.call.Unit; sameTalker && r.inBurst {
 		call = radio.Call{Address: cmp.Or(call.Address, r.call.Address), Unit: r.call.Unit, Name: cmp.Or(call.Name, r.call.Name),
-			Emergency: call.Emergency || r.call.Emergency}
+			Emergency: call.Emergency || r.call.Emergency, Stranger: call.Stranger || r.call.Stranger}
 	}
 	if r.call.Unit != 0 && call.Unit != r.call.Unit {
 		r.endBurst()

@@ -66,6 +66,7 @@ func (g *Giver) pressed(e talk.FloorEvent) {
 		if e.Net != "" {
 			g.answered(answer{at: g.deps.Now(), group: e.Talk.Group, net: e.Net, transmitting: true})
 		}
+	case e.Stranger: // it says nothing of the net's own people
 	default:
 		g.noteSignalOnAir(e.Talk.Group)
 		a := answer{at: g.deps.Now(), group: e.Talk.Group, unit: e.Unit, net: e.Net, emergency: e.Emergency, byApp: e.App}

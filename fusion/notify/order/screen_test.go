@@ -121,6 +121,27 @@ func TestARadioThatTalkedThroughTheSignalConfirmsNoOrder(t *testing.T) {
 	})
 }
 
+func TestAStunnedRadioConfirmsNoOrderForItsNet(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		n := newNodes(t)
+		defer n.close()
+		id := fusion.ID{1}
+		_, radio := n.join(t, group, talk.JoinOptions{Net: "PDT"}, 10002)
+		if _, err := n.givers["a"].Give(t.Context(), id, switchboard.User{}, []fusion.Number{group}, "撤离"); err != nil {
+			t.Fatal(err)
+		}
+		for confirmed, stunned := range []bool{true, false} {
+			time.Sleep(5 * time.Second)
+			radio.Request(talk.Request{ID: n.newID(), Ordinary: true, Stranger: stunned})
+			time.Sleep(time.Second)
+			radio.Release()
+			if r := n.list(id); r.Answered() != confirmed {
+				t.Errorf("after the press of a radio that is stunned (%t): %+v", stunned, r)
+			}
+		}
+	})
+}
+
 func TestOneTalkerConfirmsNoOrderForAPartner(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		n := newNodes(t)
