@@ -1,10 +1,11 @@
 package inbox
 
 import (
+	"maps"
+
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/state"
-	"maps"
 )
 
 // byText is the author of what a device without a user does.

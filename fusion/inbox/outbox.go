@@ -14,7 +14,8 @@ import (
 )
 
 // Outbox serves devices that have no session and send no receipts, such as handsets and radios. It sends each
-// message once, also over a restart. A gateway names each of its addressees by a word of its own choice.
+// message once, also over a restart, unless the network gives it up. A gateway names each of its addressees by a word
+// of its own choice.
 type Outbox struct {
 	sent func() *sentLog
 
@@ -33,6 +34,7 @@ type lanes struct {
 	turn          int  // counts the changes of urgent and other
 	saidLeftOut   bool // the last other text was the line that counts left-out messages
 	answered      bool // since the last text, the addressee was told that a reply confirmed nothing
+	question      *question
 }
 
 // leaving is a text that the gateway has.
@@ -40,6 +42,7 @@ type leaving struct {
 	Item
 	withdraw  func() // only Offer uses it
 	withdrawn atomic.Bool
+	givenUp   atomic.Bool // the network's report has overtaken the gateway's word that the text has left
 }
 
 // Send gives an item to a gateway. It calls done when the text has left or has failed, unless it returns an error.
@@ -62,14 +65,15 @@ func (o *Outbox) Offer(b *Inbox, to string, send Send) error {
 	if err := b.service.record.View(o.changes.catchUp); err != nil {
 		return err
 	}
-	if x, found := o.idle[to]; found && x.turn == before.turn && o.changes.spare(x) {
+	if x, found := o.idle[to]; found && x.turn == before.turn && b.now() < x.until && o.changes.spare(x) {
 		return nil
 	}
 	delete(o.idle, to)
 	due, err := read(b, func(s *survey) ([]Item, error) {
 		due, err := o.due(s, to)
 		if err == nil { // if a text is sent below, the turn changes, which makes this note invalid
-			o.idle[to] = idle{o.changes.last, before.turn, append(s.mailboxes, s.vis.Unit.Number)}
+			o.idle[to] = idle{event: o.changes.last, turn: before.turn, until: o.sent().nextRetry(to, s.now),
+				numbers: append(s.mailboxes, s.vis.Unit.Number)}
 		}
 		return due, err
 	})
@@ -85,30 +89,52 @@ func (o *Outbox) Offer(b *Inbox, to string, send Send) error {
 	return err
 }
 
-// Undelivered notes that the network has given a text up. No reply can mean it then.
-func (o *Outbox) Undelivered(to string, it Item) { o.sent().giveUp(to, it.ID) }
+// Undelivered notes that the network has given a text up. No reply can mean it then, and it is offered again later.
+func (o *Outbox) Undelivered(b *Inbox, to string, it Item) {
+	l := o.lanesOf(to)
+	for _, x := range []*leaving{l.urgent, l.other} {
+		if x != nil && x.ID == it.ID {
+			x.givenUp.Store(true)
+		}
+	}
+	o.sent().giveUp(to, it, b.now())
+	o.readAgain(to)
+}
+
+// Heard notes that an addressee is within reach again, so its given-up texts needn't wait long.
+func (o *Outbox) Heard(to string) {
+	if o.sent().hurry(to) {
+		o.readAgain(to)
+	}
+}
+
+// readAgain makes the next Offer read an addressee's inbox.
+func (o *Outbox) readAgain(to string) { o.withLanes(to, func(l *lanes) { l.turn++ }) }
 
 // Outcomes tells of an addressee's latest messages whether each has left, or was given up.
 func (o *Outbox) Outcomes(to string, limit int) (left map[fusion.ID]bool) {
 	left = make(map[fusion.ID]bool)
-	for id, at := range o.Latest(to, limit) {
-		left[id] = at > 0
+	for id, e := range o.Latest(to, limit) {
+		left[id] = !e.Failed
 	}
 	return left
 }
 
-// SentTimes has when messages left for an addressee, in Unix seconds. The time is negative for one that was given up.
-type SentTimes map[fusion.ID]int64
+// Ending tells how the last attempt to send a message has ended. It is zero before the first.
+func (o *Outbox) Ending(to string, message fusion.ID) Ending { return o.sent().get(to, message) }
 
 // Latest returns an addressee's latest messages, for Adopt at another node.
-func (o *Outbox) Latest(to string, limit int) SentTimes { return o.sent().latest(to, limit) }
+func (o *Outbox) Latest(to string, limit int) Endings { return o.sent().latest(to, limit) }
 
 // Adopt takes what has left through the same gateway at other nodes, by addressee.
-func (o *Outbox) Adopt(elsewhere map[string][]SentTimes) {
+func (o *Outbox) Adopt(elsewhere map[string][]Endings) {
 	changed := false
 	for to, list := range elsewhere {
-		for _, times := range list {
-			changed = o.sent().adopt(to, times) || changed
+		for _, endings := range list {
+			if o.sent().adopt(to, endings) {
+				changed = true
+				o.readAgain(to)
+			}
 		}
 	}
 	if changed {
@@ -127,14 +153,14 @@ func (x *leaving) withdrawUnlessIn(due []Item) {
 
 // due lists the open messages that an addressee hasn't been sent.
 func (o *Outbox) due(s *survey, to string) ([]Item, error) {
-	s.had = func(m state.Message) bool { return m.Text == "" || o.sent().has(to, m.ID) }
+	s.had = func(m state.Message) bool { return m.Text == "" || o.sent().has(to, m.ID, s.now) }
 	open := s.heededItems()
 	if s.err == nil {
 		o.sent().forget(to, s.v.Ago(UrgentLifetime+Lifetime, s.now), open)
 	}
 	return s.finish(dispatch.Filter(append(open, s.backlog()...), func(it Item) bool {
 		isText := it.LeftOut > 0 || (it.IsMessage() && !s.isPast(it, o.sent().began))
-		return it.Waits && isText && !o.sent().has(to, it.ID)
+		return it.Waits && isText && !o.sent().has(to, it.ID, s.now)
 	}))
 }
 
@@ -195,6 +221,9 @@ func (o *Outbox) send(b *Inbox, to string, it Item, send Send) {
 		if mayGoLater := fault == fusion.Busy || fault == fusion.CutOff || x.withdrawn.Load(); err == nil || !mayGoLater {
 			o.sent().add(to, it, b.now(), err)
 		}
+		if x.givenUp.Load() {
+			o.sent().giveUp(to, it, b.now())
+		}
 	}
 	var err error
 	if x.withdraw, err = send(it, done); err != nil {
@@ -210,7 +239,7 @@ func (o *Outbox) lanesOf(to string) (copied lanes) {
 func (o *Outbox) setLane(to string, it Item, x *leaving) {
 	o.withLanes(to, func(l *lanes) {
 		l.turn++
-		if l.answered = false; it.Urgent {
+		if l.answered, l.question = false, nil; it.Urgent {
 			l.urgent = x
 		} else {
 			l.other, l.saidLeftOut = x, it.LeftOut > 0

@@ -7,8 +7,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// changes follows the record's events for an Outbox, which reads an inbox again only after one that concerns it. Time
-// alone makes nothing due.
+// changes follows the record's events for an Outbox, which reads an inbox again only after one that concerns it.
 type changes struct {
 	last     uint64                   // the newest event that was read
 	everyone uint64                   // the newest that may concern anybody
@@ -17,8 +16,9 @@ type changes struct {
 
 // idle says that an addressee's inbox was read, and had nothing for a free lane.
 type idle struct {
-	event   uint64 // the last one before the reading
-	turn    int    // lanes.turn then
+	event   uint64       // the last one before the reading
+	turn    int          // lanes.turn then
+	until   state.Millis // when a text that was given up is due again
 	numbers []fusion.Number
 }
 

@@ -12,9 +12,12 @@ import (
 // of a radio that was off then.
 const onAirFor = time.Hour
 
-// LastSent returns when the latest message left for an addressee, or the zero time.
+// LastSent returns when the latest message or question left for an addressee, or the zero time.
 func (o *Outbox) LastSent(to string) time.Time {
 	_, last := o.sent().since(to, time.Time{})
+	if q := o.lastQuestion(to); q.left.After(last) {
+		return q.left
+	}
 	return last
 }
 
@@ -30,11 +33,13 @@ func (o *Outbox) Say(
 	}
 	sent, crosses := o.answerable(to, from, at)
 	// The text can confirm only what is in in.Sent. Without a code, that is set only if no other text can be meant.
-	if code != "" || (!crosses && o.lastTextWaits(b, to)) {
+	if q := o.questionFor(in, to); q.isAnsweredBy(in.ID, at) {
+		in.Sent = []Sent{q.item}
+	} else if code != "" || (!crosses && q == question{} && o.lastTextWaits(b, to)) {
 		in.Sent = sent
 	}
 	outcome, err := b.Say(ctx, in)
-	if err == nil && said.Acknowledges && outcome.Confirmed.IsZero() && len(sent) > 0 && b.Reminder(sent) != "" {
+	if err == nil && !in.ByKey && said.Acknowledges && outcome.Confirmed.IsZero() && len(sent) > 0 && b.Reminder(sent) != "" {
 		o.withLanes(to[0], func(l *lanes) {
 			if !l.answered { // only once, since a telephone may answer each text by itself
 				answer, l.answered = textNothingConfirmed+textAnswerWithCode, true
@@ -44,12 +49,20 @@ func (o *Outbox) Say(
 	return outcome, answer, err
 }
 
+// questionFor returns the question that a text may answer. A typed word answers none: a telephone may send it by itself.
+func (o *Outbox) questionFor(in Incoming, addressees []string) question {
+	if !in.ByKey || len(addressees) == 0 {
+		return question{}
+	}
+	return o.lastQuestion(addressees[0])
+}
+
 // lastTextWaits reports whether the text that left last is to be confirmed. Otherwise a bare word answers that text,
 // and the device may have been off for an earlier order.
 func (o *Outbox) lastTextWaits(b *Inbox, addressees []string) bool {
 	var last time.Time
 	for _, to := range addressees {
-		if at := o.LastSent(to); at.After(last) {
+		if _, at := o.sent().since(to, time.Time{}); at.After(last) {
 			last = at
 		}
 	}

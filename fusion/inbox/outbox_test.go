@@ -23,6 +23,7 @@ type handset struct {
 	memory  inboxtest.Memory
 	outbox  *inbox.Outbox
 	failure error
+	last    inbox.Item // the latest that was offered
 }
 
 func (s *site) newHandset() *handset {
@@ -47,6 +48,7 @@ func (h *handset) offer(send inbox.Send) {
 func (h *handset) receive() (texts []string) {
 	for range 10 {
 		h.offer(func(it inbox.Item, done func(error)) (func(), error) {
+			h.last = it
 			if done(h.failure); h.failure == nil {
 				texts = append(texts, it.Text)
 			}
@@ -55,6 +57,8 @@ func (h *handset) receive() (texts []string) {
 	}
 	return texts
 }
+
+func (h *handset) giveUp() { h.outbox.Undelivered(h.inbox(), "h", h.last) }
 
 func (h *handset) say(text string) (inbox.Outcome, string) {
 	o, answer, _ := h.outbox.Say(h.site.t.Context(), h.inbox(), inbox.Incoming{Text: text}, time.Now(), "h")
@@ -152,6 +156,45 @@ func TestAWordWithoutACodeConfirmsNeitherOfTwoOrders(t *testing.T) {
 	}
 }
 
+func TestARadioWithoutAKeypadConfirmsTwoOrdersOneByOne(t *testing.T) {
+	s := newSite(t)
+	h := s.newHandset()
+	orders := map[string]fusion.ID{"上山": s.order(team, person, "上山"), "过桥": s.order(team, person, "过桥")}
+	h.receive()
+	press := func(id byte, arrives bool) (question string) {
+		in := inbox.Incoming{ID: fusion.ID{id}, Text: "收到", ByKey: true}
+		_, _, _ = h.outbox.Say(t.Context(), h.inbox(), in, time.Now(), "h")
+		h.outbox.Ask(h.inbox(), "h", in.ID, func(text string, left func(bool)) {
+			question = text
+			left(arrives)
+			left(true) // the network's report may overtake the gateway's answer
+		})
+		return question
+	}
+	confirmed := func() (words []string) {
+		for word, id := range orders {
+			if s.howConfirmed(id) != "" {
+				words = append(words, word)
+			}
+		}
+		return words
+	}
+	asksFor := func(question, word string) bool { return has([]string{question}, "值班：撤离令："+word) }
+	press(1, false)
+	question := press(2, true)
+	press(2, true) // the network repeats it
+	if h.say("收到"); len(confirmed()) > 0 {
+		t.Fatalf("%q is confirmed without an answer to a question that has arrived", confirmed())
+	}
+	next := press(3, true)
+	if got := confirmed(); len(got) != 1 || !asksFor(question, got[0]) || asksFor(next, got[0]) {
+		t.Fatalf("it was asked %q, has confirmed %q, and is asked %q", question, got, next)
+	}
+	if last := press(4, true); len(confirmed()) != 2 || last != "" {
+		t.Errorf("it has confirmed %q, and is asked %q", confirmed(), last)
+	}
+}
+
 func TestAWordWithoutACodeConfirmsNoOrderThatAnotherTextHasFollowed(t *testing.T) {
 	s := newSite(t)
 	h := s.newHandset()
@@ -173,9 +216,39 @@ func TestNoWordConfirmsAnOrderThatTheNetworkHasGivenUp(t *testing.T) {
 	h := s.newHandset()
 	order := s.order(team, person, "上山")
 	h.receive()
-	h.outbox.Undelivered("h", inbox.Item{ID: state.OrderMessageID(order)})
+	h.giveUp()
 	if h.say("收到"); s.howConfirmed(order) != "" {
 		t.Errorf("the list says %q", s.howConfirmed(order))
+	}
+}
+
+func TestATextThatTheNetworkGivesUpIsSentAgainAfterGrowingPauses(t *testing.T) {
+	s := newSite(t)
+	h := s.newHandset()
+	order := s.order(team, person, "上山")
+	h.receive()
+	wantAfter := func(wait time.Duration, texts int) {
+		t.Helper()
+		if s.ahead += wait; len(h.receive()) != texts {
+			t.Fatalf("after %v it isn't sent %d times", s.ahead, texts)
+		}
+	}
+	h.giveUp()
+	wantAfter(20*time.Second, 0)
+	wantAfter(10*time.Minute, 1)
+	h.giveUp()
+	h.restart()
+	wantAfter(9*time.Minute, 0)
+	wantAfter(2*time.Minute, 1)
+	h.giveUp()
+	wantAfter(time.Minute, 0)
+	h.outbox.Heard("h")
+	wantAfter(0, 1)
+	wantAfter(time.Hour, 0)
+	h.giveUp()
+	s.do(command.OrderCallOff, state.OrderCallOff{Order: order, From: dora, Text: "解除"})
+	if s.ahead += 2 * time.Hour; slices.Contains(h.receive(), "上山") {
+		t.Error("the order is sent again after its call-off")
 	}
 }
 

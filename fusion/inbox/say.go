@@ -23,6 +23,7 @@ type Incoming struct {
 	// Misaddressed says that the device has named a recipient whom the gateway doesn't know.
 	Misaddressed bool
 	Answering    fusion.Number // the writer whom it answers privately; a word then confirms only their texts
+	ByKey        bool          // it is the meaning of a key, on a device that can't type a code
 	Sent         []Sent        // what the device had been sent when the text came: Inbox.Sent, or the gateway's own list
 
 	AlertGroup fusion.Number // is told if the text is an SOS

@@ -44,6 +44,7 @@ const (
 	textNothingConfirmed = "这条回复没有确认任何消息。"
 	textAnswerWithCode   = "请单独回复“收到”和那条消息末尾的三位编号。"
 	textAlsoWaits        = "还有一条待确认：%s（来自%s）。请回复“收到 %s”确认。"
+	textStillWaits       = "还有一条待确认，来自"
 	textMoreWait         = "此外还有 %d 条。"
 	textConfirmedBefore  = "这一条已经确认过，不必再回复。"
 	textNoSuchCode       = "没有这个编号的待确认消息：可能已确认、已结束，或编号有误。"

@@ -29,6 +29,8 @@ type commands struct {
 	sender  *sender
 	session atomic.Pointer[session] // nil: the device is down
 	waiting atomic.Int32
+	// registered is told of each radio that comes into range. It must be set before the adapter runs.
+	registered func(number string)
 
 	mu       sync.Mutex
 	locating map[chan struct{}]string // each is closed when the radio with that number has told its place
@@ -36,7 +38,7 @@ type commands struct {
 
 // addCommands must come before the other roles, so that it sees every line.
 func (a *Adapter) addCommands(f *fleet.Fleet, people owners.System) *commands {
-	c := &commands{sender: a.sender, locating: make(map[chan struct{}]string)}
+	c := &commands{sender: a.sender, registered: func(string) {}, locating: make(map[chan struct{}]string)}
 	system := fleet.System{Name: a.settings.Name, Owners: people, Command: c.command}
 	if !a.settings.has(protocol.Radio) {
 		system.Prefix = system.Name
@@ -76,6 +78,7 @@ func (c *commands) hear(s *session, m protocol.Message) bool {
 			c.roll.Told(number, *m.Stunned)
 		}
 		c.roll.Register(number)
+		c.registered(number)
 	case m.Type == protocol.Leave:
 		c.roll.Leave(number)
 	case number != "" && m.Type != protocol.Packet:

@@ -31,11 +31,13 @@ const (
 	maxAwaited   = 30_000 // sent texts whose receipt is still taken
 )
 
-// desk stores what handsets send; handset.Desk implements it. Each method returns nil only if that is stored.
+// desk stores what handsets send; handset.Desk implements it. A method returns nil only if that is stored.
 type desk interface {
 	TakeText(ctx context.Context, from, text, id string, at time.Time) error
+	TakeCode(ctx context.Context, from, meaning, id string, at time.Time) error
 	TakePlace(ctx context.Context, from string, lat, lon, accuracy float64, at time.Time) error
 	TakeHelp(ctx context.Context, from, text, id string, lat, lon *float64) error
+	Reachable(number string)
 }
 
 // handsets is the role that exchanges texts with people. As a notify.Texter it sends them warnings.
@@ -58,7 +60,7 @@ func (a *Adapter) addHandsets(people owners.System, c *commands) *handsets {
 	h.intake = newIntake(people, a.health, h.store)
 	h.receipts, _ = lru.New[protocol.Word, func(bool)](maxAwaited) // fails only for a size below 1
 	h.attempts, _ = lru.New[fusion.ID, int](maxAwaited)
-	a.roles = append(a.roles, h)
+	a.roles, c.registered = append(a.roles, h), func(number string) { h.desk.Reachable(number) }
 	return h
 }
 
@@ -115,6 +117,8 @@ func (h *handsets) store(ctx context.Context, m protocol.Message) error {
 		return err
 	case protocol.SOS:
 		return h.desk.TakeHelp(ctx, from, m.Text, id, m.Lat, m.Lon)
+	case protocol.Code:
+		return h.desk.TakeCode(ctx, from, m.Text, id, at)
 	}
 	return h.desk.TakeText(ctx, from, m.Text, id, at)
 }

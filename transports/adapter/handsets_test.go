@@ -49,6 +49,12 @@ func (d *slowDesk) after(wait time.Duration) []string {
 	return slices.Clone(d.stored)
 }
 
+func (d *slowDesk) Reachable(string) {}
+
+func (d *slowDesk) TakeCode(ctx context.Context, from, meaning, id string, at time.Time) error {
+	return d.TakeText(ctx, from, meaning, id, at)
+}
+
 func (d *slowDesk) TakeText(_ context.Context, from, text, _ string, _ time.Time) error {
 	return d.store(from + " " + text)
 }

@@ -94,7 +94,8 @@ type Deps struct {
 
 // Text is a text for a person.
 type Text struct {
-	// Key is the same whenever one message is offered to one handset, at any node. It is zero for other texts.
+	// Key is the same whenever one message is offered to one handset, at any node, until the network gives it up. It is
+	// zero for other texts.
 	Key       fusion.ID
 	To, Text  string
 	Level     fusion.Precedence

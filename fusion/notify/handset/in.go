@@ -23,6 +23,7 @@ type incoming struct {
 	// key is the same in each delivery of one text: its time, or the operator's ID. It is empty if there is none.
 	key     string
 	at      time.Time
+	byKey   bool      // it is the meaning of a status code
 	firstID fusion.ID // the text's ID before TakeSpooled added words to it; zero: idOf computes the ID
 }
 
@@ -47,7 +48,19 @@ func (o *Desk) TakeText(ctx context.Context, from, text, id string, at time.Time
 	return o.take(ctx, incoming{from: from, text: text, key: id, at: at})
 }
 
+// TakeCode is TakeText for the meaning of a status code. Its radio may have no keypad, so after a confirmation it is
+// asked for the next one.
+func (o *Desk) TakeCode(ctx context.Context, from, meaning, id string, at time.Time) error {
+	x := incoming{from: from, text: meaning, key: id, at: at, byKey: true}
+	err := o.take(ctx, x)
+	if unit := o.unitAt(from); err == nil && unit != 0 && reply.Read(meaning).Acknowledges {
+		o.askNext(unit, x)
+	}
+	return err
+}
+
 func (o *Desk) take(ctx context.Context, x incoming) error {
+	o.Reachable(x.from)
 	confirmed, confirmErr := o.confirm(ctx, x)
 	if confirmed && reply.Read(x.text).Bare { // it says nothing else, so no dispatcher needs to read it
 		o.markPresent(x.from)
@@ -93,7 +106,7 @@ func (o *Desk) say(ctx context.Context, d draft, isAboutWarning bool) error {
 		addressees = []string{d.writer.String()}
 		_, said = reply.ReadCoded(d.text)
 	}
-	in := inbox.Incoming{ID: d.id, Text: d.text, Alert: func(id fusion.ID) { o.typedSOS(id, d) },
+	in := inbox.Incoming{ID: d.id, Text: d.text, ByKey: d.byKey, Alert: func(id fusion.ID) { o.typedSOS(id, d) },
 		Post: func(ctx context.Context, _ state.TextVerdict) (bool, error) { return false, o.post(ctx, d, said) }}
 	outcome, answer, err := o.outbox.Say(ctx, o.inboxOf(d.writer), in, d.at, addressees...)
 	if !outcome.Confirmed.IsZero() && d.key != "" {

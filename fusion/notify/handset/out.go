@@ -2,6 +2,7 @@ package handset
 
 import (
 	"context"
+	"strconv"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -48,7 +49,7 @@ func (o *Desk) textOf(p owners.Handset, box *inbox.Inbox, it inbox.Item, done fu
 	x := Text{To: p.Number, Text: o.device().Render(it, it.Writer()+"：", state.MillisOf(now)), Level: it.Level,
 		Expires: now.Add(queueTime), Done: func(err error) { done(err); o.shareSent(p.Unit) }}
 	if it.IsMessage() {
-		x.Key = it.ID.Derive(p.Number)
+		x.Key = it.ID.Derive(p.Number + strconv.FormatInt(o.outbox.Ending(p.Unit.String(), it.ID).At, 10))
 	}
 	if m := it.Message; it.Kind == inbox.Message && m.Lifetime > 0 {
 		age, _ := state.Look(o.deps.Record, func(v *state.View) (state.Millis, error) { // 0 after an error
@@ -66,7 +67,7 @@ func (o *Desk) textOf(p owners.Handset, box *inbox.Inbox, it inbox.Item, done fu
 		if ok {
 			o.work.Put(it.ID.Derive(p.Number), func(ctx context.Context) error { return box.Mark(ctx, it, state.Delivered) })
 		} else {
-			o.outbox.Undelivered(p.Unit.String(), it)
+			o.outbox.Undelivered(box, p.Unit.String(), it)
 			o.shareSent(p.Unit)
 		}
 	}
@@ -93,5 +94,28 @@ func (o *Desk) answer(to, text string) {
 		Done: func(error) {}})
 	if err != nil {
 		o.deps.Log.Warn("a handset isn't told that its reply has confirmed nothing", "gateway", o.cfg.Name, "error", err)
+	}
+}
+
+// askNext sends a radio without a keypad the next item that it has to confirm.
+func (o *Desk) askNext(unit fusion.Number, press incoming) {
+	o.outbox.Ask(o.inboxOf(unit), unit.String(), o.idOf(press), func(text string, left func(bool)) {
+		_, err := o.deps.Send(Text{To: press.from, Text: text, Level: fusion.Flash, Expires: time.Now().Add(queueTime),
+			Done: func(err error) { left(err == nil) },
+			Delivered: func(ok bool) {
+				if !ok {
+					left(false)
+				}
+			}})
+		if err != nil { // the next press asks again
+			o.deps.Log.Warn("a radio isn't asked for what it still has to confirm", "gateway", o.cfg.Name, "error", err)
+		}
+	})
+}
+
+// Reachable notes that a handset is within reach, so that the texts which its network has given up are sent soon.
+func (o *Desk) Reachable(number string) {
+	if unit := o.unitAt(number); unit != 0 {
+		o.outbox.Heard(unit.String())
 	}
 }

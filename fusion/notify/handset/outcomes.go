@@ -19,12 +19,12 @@ const (
 // Outcomes tells every node which messages have left for the site's handsets, and which have failed. The record has
 // only receipts, and many networks give none.
 type Outcomes struct {
-	others *gossip.Table[byGateway]       // by unit
-	sent   *gossip.Table[inbox.SentTimes] // by Desk.sentKey, for gateways that roam
+	others *gossip.Table[byGateway]     // by unit
+	sent   *gossip.Table[inbox.Endings] // by Desk.sentKey, for gateways that roam
 
 	mu      sync.Mutex
 	own     map[fusion.Number]byGateway
-	ownSent map[string]inbox.SentTimes
+	ownSent map[string]inbox.Endings
 }
 
 // byGateway says for each of a unit's gateways whether a message has left. It is replaced, and never changed.
@@ -34,9 +34,9 @@ type byGateway map[string]map[fusion.ID]bool
 func NewOutcomes(open gossip.Open, log *slog.Logger) *Outcomes {
 	cfg := gossip.TableConfig{Open: open, Name: "handset texts", Grace: outcomesGrace, Log: log}
 	x := &Outcomes{others: gossip.NewTable[byGateway](cfg), own: make(map[fusion.Number]byGateway),
-		ownSent: make(map[string]inbox.SentTimes)}
+		ownSent: make(map[string]inbox.Endings)}
 	cfg.Name = "handset texts sent"
-	x.sent = gossip.NewTable[inbox.SentTimes](cfg)
+	x.sent = gossip.NewTable[inbox.Endings](cfg)
 	return x
 }
 
@@ -88,9 +88,9 @@ func (o *Desk) shareSent(unit fusion.Number) {
 	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if key, times := o.sentKey(unit), o.outbox.Latest(unit.String(), maxOutcomes); !maps.Equal(x.ownSent[key], times) {
-		x.ownSent[key] = times
-		x.sent.Set(key, times)
+	if key, sent := o.sentKey(unit), o.outbox.Latest(unit.String(), maxOutcomes); !maps.Equal(x.ownSent[key], sent) {
+		x.ownSent[key] = sent
+		x.sent.Set(key, sent)
 	}
 }
 
@@ -99,10 +99,10 @@ func (o *Desk) adoptSent() {
 	if !o.cfg.Roams || o.deps.Outcomes == nil {
 		return
 	}
-	elsewhere := make(map[string][]inbox.SentTimes)
+	elsewhere := make(map[string][]inbox.Endings)
 	for _, p := range o.people.All() {
-		o.deps.Outcomes.sent.Each(o.sentKey(p.Unit), func(_ string, times inbox.SentTimes, _ bool) {
-			elsewhere[p.Unit.String()] = append(elsewhere[p.Unit.String()], times)
+		o.deps.Outcomes.sent.Each(o.sentKey(p.Unit), func(_ string, sent inbox.Endings, _ bool) {
+			elsewhere[p.Unit.String()] = append(elsewhere[p.Unit.String()], sent)
 		})
 	}
 	o.outbox.Adopt(elsewhere)

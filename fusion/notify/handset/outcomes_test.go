@@ -27,6 +27,7 @@ func TestOutcomesTellASentTextFromAFailedOne(t *testing.T) {
 		{"sent", func(x Text) { x.Done(nil) }, true, true},
 		{"refused", func(x Text) { x.Done(errors.New("barred")) }, false, true},
 		{"given up", func(x Text) { x.Done(nil); x.Delivered(false) }, false, true},
+		{"given up at once", func(x Text) { x.Delivered(false); x.Done(nil) }, false, true},
 		{"postponed", func(x Text) { x.Done(fusion.E(fusion.Busy, "text_not_sent", "later")) }, false, false},
 	} {
 		c.deps.Send = func(text Text) (func(), error) {

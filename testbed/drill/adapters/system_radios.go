@@ -69,13 +69,15 @@ func (s *system) giveOwner(ctx context.Context) error {
 		s.awaitRadio(ctx, "and is given an owner", owner, func(r fleet.Radio) bool { return r.Number == strangeRadio }))
 }
 
-// order reaches a radio with a call list, which any node may try to send, and with an order. A status code confirms each.
+// order reaches a radio with a call list, which any node may try to send, and then with an order. The radio has no
+// keypad, and confirms each by the same status code.
 func (s *system) order(ctx context.Context) error {
-	const listed, ordered = 6, 7
+	const radio = 6
 	list, err := s.desk.Client.CallList(ctx, sdk.NewID(), notify.CallListDraft{Title: "叫应", Text: "到岗值守",
-		Audience: state.Audience{Units: []fusion.Number{ownerOf(listed)}}})
+		Audience: state.Audience{Units: []fusion.Number{ownerOf(radio)}}})
 	var order state.RollCall
-	err = errors.Join(err, harness.AddMember(ctx, s.admin(), groupOf(0), ownerOf(ordered)),
+	_, _ = harness.Await(ctx, func() bool { return strings.Contains(s.textsToRadios(), "到岗值守") }) // a check below tells
+	err = errors.Join(err, harness.AddMember(ctx, s.admin(), groupOf(0), ownerOf(radio)),
 		s.asDesk().Call(ctx, http.MethodPost, "/orders", map[string]any{"group": groupOf(0), "text": "立即撤离"}, &order))
 	if err != nil {
 		return err
@@ -88,12 +90,16 @@ func (s *system) order(ctx context.Context) error {
 	_, _ = harness.Await(ctx, func() bool { return len(s.kit.Got("REL", "G"+talkgroupOf(0))) > 0 }) // the check below tells
 	harness.Sleep(ctx, time.Second)
 	s.talk(ctx, "G"+talkgroupOf(0), radioOf(0), 0)
-	s.kit.Say("STS", radioOf(listed), 1)
-	s.kit.Say("STS", radioOf(ordered), 1)
+	s.kit.Say("STS", radioOf(radio), 1)
+	err = errors.Join(err, s.Soon(ctx, "the radio is asked for what still waits", noticeWithin, func() (bool, error) {
+		return strings.Contains(s.textsToRadios(), "还有一条待确认"), nil
+	}))
+	harness.Sleep(ctx, replyTime)
+	s.kit.Say("STS", radioOf(radio), 1)
 	return errors.Join(err,
 		s.Soon(ctx, "a status code confirms the call list", noticeWithin, func() (bool, error) {
 			_, found, err := harness.FindItem(ctx, s.asDesk(), "/notices/"+list.ID.String()+"/recipients",
-				func(r state.Recipient) bool { return r.Unit == ownerOf(listed) && r.Confirmed.At != 0 })
+				func(r state.Recipient) bool { return r.Unit == ownerOf(radio) && r.Confirmed.At != 0 })
 			return found, err
 		}),
 		s.Soon(ctx, "a status code confirms the order for a person, and a key for the talkgroup", noticeWithin, func() (bool, error) {
