@@ -82,11 +82,12 @@ func NoticeInfo(v *state.View, id fusion.ID) (x wire.NoticeInfo, err error) {
 	if x.Notice, err = v.Notice(id); err != nil {
 		return x, err
 	}
-	var errs [4]error
+	var errs [5]error
 	x.Tally, errs[0] = v.NoticeTotals(x.Notice)
 	x.Sites, errs[1] = v.NoticeSites(id)
 	x.Outlets, errs[2] = v.NoticeOutlets(id)
 	x.Foreign, errs[3] = v.ForeignMembers(x.Notice) // members of its groups who belong to other sites
+	x.Overlap, errs[4] = v.OverlapCounts(id)
 	order, _, err := v.OpenOrderOf(x.Notice)
 	x.Order = order.ID
 	return x, cmp.Or(err, cmp.Or(errs[:]...))

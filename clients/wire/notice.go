@@ -23,6 +23,8 @@ type NoticeInfo struct {
 	Stalled []state.StalledSite `json:"stalled,omitempty"`
 	// Foreign are the groups' members at other sites whom no site is calling. Tally counts them.
 	Foreign []state.Unit `json:"foreign,omitempty"`
+	// Overlap counts the people who are in the address books of both a county and its township.
+	Overlap state.OverlapCounts `json:"overlap,omitzero"`
 	// Newer lists, if this notice is a cancellation or an expiry, the later warnings that are still in force.
 	Newer []fusion.ID `json:"newer,omitempty"`
 	// Order is the order for which this is a call list.

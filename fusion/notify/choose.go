@@ -18,7 +18,8 @@ import (
 // resident is somebody whom this site may have to warn.
 type resident struct {
 	state.Contact // its division is the site's if the person has none
-	name          string
+	name, org     string
+	unplaced      bool      // they have no division of their own
 	fix           state.Fix // zero: the location is unknown
 	bareAccount   bool      // see isBareAccount
 	guest         bool      // a partner's unit
@@ -49,10 +50,10 @@ func residentsAndGuests(v *state.View) ([]resident, error) {
 		if u.Revoked || (u.Kind == state.GatewayUnit && !u.IsPartners()) || !ours {
 			return
 		}
-		r := resident{name: u.Label(), guest: u.IsPartners()}
+		r := resident{name: u.Label(), org: u.Org, guest: u.IsPartners()}
 		r.Contact = byUnit(contacts, u.Number, func(c state.Contact) fusion.Number { return c.Unit })
 		r.fix = byUnit(fixes, u.Number, func(f state.Fix) fusion.Number { return f.Unit })
-		r.Unit = u.Number
+		r.Unit, r.unplaced = u.Number, r.Division == ""
 		list = append(list, r)
 	})
 	for i, r := range list { // after the scan, since scans can't be nested

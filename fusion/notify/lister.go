@@ -32,6 +32,12 @@ type listing struct {
 	ofOrder    bool                     // it is the call list of an open order, which people may still join
 	ofRoster   bool                     // it names duties, which a change of shift gives to others
 	rules      []state.CallRule
+	firstSeen  time.Time
+
+	word       countysWord // as at the last listing
+	leavesSome bool        // the last listing has left people to the county
+	compared   map[fusion.Site]comparison
+	comparing  pace
 }
 
 // relistEvery is how soon a warning finds people who have entered its area, or the address book.
@@ -63,8 +69,10 @@ func (l *lister) step(ctx context.Context) error {
 		unlisted, err = l.choose(v, entry)
 		return err
 	})
-	if entry == nil || err != nil {
+	if err != nil {
 		return err
+	} else if entry == nil {
+		return l.compareLists(ctx)
 	}
 	if err := l.list(ctx, entry, unlisted); err != nil {
 		entry.listedAt, entry.duties = time.Now(), nil // other notices get their turn first
@@ -85,7 +93,7 @@ func (l *lister) next(v *state.View) (*listing, error) {
 	ids, err := v.OpenNotices()
 	open := make(map[fusion.ID]*listing, len(ids))
 	for i := 0; i < len(ids) && err == nil; i++ {
-		entry := cmp.Or(l.known[ids[i]], &listing{})
+		entry := cmp.Or(l.known[ids[i]], &listing{firstSeen: time.Now()})
 		// An orphaned cancellation has come before its warning.
 		awaitsWarning := entry.notice.Orphan && entry.notice.Kind == state.WarningCancelled
 		open[ids[i]] = entry
@@ -93,6 +101,11 @@ func (l *lister) next(v *state.View) (*listing, error) {
 		if entry.notice.ID.IsZero() || distributedBelow(entry.notice) || awaitsWarning {
 			if entry.notice, err = v.Notice(ids[i]); err == nil {
 				_, entry.ofOrder, err = v.OpenOrderOf(entry.notice)
+			}
+		}
+		if entry.leavesSome {
+			if word, _, _ := entry.readCountysWord(v); word != entry.word { // after an error it lists again too
+				entry.listedAt = time.Time{}
 			}
 		}
 	}
@@ -124,7 +137,8 @@ func (x *listing) due(s *Sender) bool {
 	case !listComplete(n):
 		return true
 	}
-	return (n.Kind.Warns() || x.ofOrder || x.ofRoster) && !n.Elsewhere && time.Since(x.listedAt) >= relistEvery
+	return (n.Kind.Warns() || x.ofOrder || x.ofRoster) && (!n.Elsewhere || x.leavesSome) &&
+		time.Since(x.listedAt) >= relistEvery
 }
 
 // choose returns the people who are missing on a notice's list, or have a new duty: first those who must
@@ -135,18 +149,7 @@ func (l *lister) choose(v *state.View, entry *listing) (unlisted []state.Recipie
 			return nil, err
 		}
 	}
-	// A new notice never uses people cached before it came: those who were entered just before must get it too.
-	newerThanCache := !listComplete(entry.notice) && !entry.peopleRead
-	if l.people == nil || time.Since(l.readAt) > peopleTTL || newerThanCache {
-		if l.people, err = residentsAndGuests(v); err != nil {
-			return nil, err
-		}
-		l.readAt = time.Now()
-		for _, other := range l.known {
-			other.peopleRead = true
-		}
-	}
-	if err := entry.readDuties(v); err != nil {
+	if err := cmp.Or(l.readPeople(v, entry), entry.readDuties(v)); err != nil {
 		return nil, err
 	}
 	_, now := l.standingOf(entry.notice)
@@ -173,7 +176,26 @@ func (l *lister) choose(v *state.View, entry *listing) (unlisted []state.Recipie
 	slices.SortStableFunc(unlisted, func(a, b state.Recipient) int {
 		return cmp.Or(firstIf(a.MustConfirm, b.MustConfirm), firstIf(a.Sent.Means != "", b.Sent.Means != ""))
 	})
-	return unlisted, err
+	if err != nil {
+		return nil, err
+	}
+	return l.leaveToCounty(v, entry, unlisted)
+}
+
+// readPeople reads the people anew for a new notice, since those who were entered just before must get it too.
+func (l *lister) readPeople(v *state.View, entry *listing) (err error) {
+	newerThanCache := !listComplete(entry.notice) && !entry.peopleRead
+	if l.people != nil && time.Since(l.readAt) <= peopleTTL && !newerThanCache {
+		return nil
+	}
+	if l.people, err = residentsAndGuests(v); err != nil {
+		return err
+	}
+	l.readAt = time.Now()
+	for _, other := range l.known {
+		other.peopleRead = true
+	}
+	return nil
 }
 
 func mustConfirm(r state.Recipient, rules []state.CallRule) bool {

@@ -122,12 +122,16 @@ func (s *Sender) Follow(e state.Event) {
 	if e.Type == "unit" || e.Type == "contact" {
 		s.numbers.stale.Store(true)
 	}
-	switch e.Data.(type) {
+	switch x := e.Data.(type) {
 	case state.Notice, state.Peer:
 		s.stale.Store(true)
 		jobs.Poke(s.wakeLister)
 		jobs.Poke(s.wakeRounds)
-	case state.NoticeProgress, state.NoticeOutlet:
+	case state.NoticeProgress:
+		if jobs.Poke(s.wakeRounds); len(x.Recipients) == 0 { // another site has told something
+			jobs.Poke(s.wakeLister)
+		}
+	case state.NoticeOutlet:
 		jobs.Poke(s.wakeRounds)
 	}
 }

@@ -41,6 +41,12 @@ func (v *View) NoticeTally(id fusion.ID) (Tally, error) {
 	return p.Total, err
 }
 
+// ListChanges returns a number that grows with each change of a notice's list.
+func (v *View) ListChanges(id fusion.ID) (uint64, error) {
+	p, _, err := kv.Find[ListProgress](v.r, ProgressKey(id))
+	return p.Changes, err
+}
+
 // NoticeSites lists the tallies of the sites that have a notice. Sites that haven't reported yet are missing.
 func (v *View) NoticeSites(id fusion.ID) ([]SiteTally, error) {
 	return all[SiteTally](v, ListKey(id, SiteTallyTag))

@@ -110,6 +110,7 @@ const (
 	ByCall     Medium = "call"     // a spoken call
 	ByRadio    Medium = "radio"    // an announcement in a talk group
 	ByOperator Medium = "operator" // a dispatcher has spoken with the person
+	BySite     Medium = "site"     // another site, which has the person on its list too
 	ByOutlet   Medium = "outlet"   // broadcast, webhook or CAP, which reach no particular person
 )
 

@@ -10,6 +10,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/state/refuse"
 	"github.com/guantong-net/guantong/fusion/state/table"
+	"github.com/guantong-net/guantong/fusion/warning"
 )
 
 // Township describes a site that an invitation founds below this one.
@@ -30,6 +31,12 @@ func (t Township) Check() error {
 	return cmp.Or(CheckName("township's name", t.Name), CheckCode(t.Code))
 }
 
+// Has reports whether a person belongs to the township: their division lies in it, or they have none, and their
+// organisation has its name as one level.
+func (t Township) Has(division warning.Division, org string) bool {
+	return DivisionOf(t.Code).Contains(division) || (division == "" && slices.Contains(strings.Split(org, "/"), t.Name))
+}
+
 // BookEntry is a person of the address book, as a new township gets them. The numbers are those of the county.
 type BookEntry struct {
 	Name    string  `cbor:"1,keyasint"`
@@ -40,8 +47,7 @@ type BookEntry struct {
 // MaxTownshipPeople limits the part of the address book that a new township gets.
 const MaxTownshipPeople = 5000
 
-// PeopleOf returns a township's part of our address book: the people whose division lies in it, and those without a
-// division whose organisation has its name as one level.
+// PeopleOf returns a township's part of our address book.
 func (v *View) PeopleOf(t Township) (people []BookEntry, _ error) {
 	site, err1 := v.Site()
 	contacts, err2 := v.Contacts()
@@ -54,10 +60,8 @@ func (v *View) PeopleOf(t Township) (people []BookEntry, _ error) {
 	}
 	err := v.EachUnit(func(u Unit) {
 		c := byUnit[u.Number]
-		lives := DivisionOf(t.Code).Contains(c.Division) ||
-			(c.Division == "" && slices.Contains(strings.Split(u.Org, "/"), t.Name))
 		isOurs := u.Number.InBook() || u.Number.Site() == site.Number
-		if lives && isOurs && u.Kind == PersonUnit && !u.Revoked && !u.SelfNamed {
+		if t.Has(c.Division, u.Org) && isOurs && u.Kind == PersonUnit && !u.Revoked && !u.SelfNamed {
 			c.Unit, c.Revision = u.Number, 0
 			people = append(people, BookEntry{u.Name, u.Org, c})
 		}

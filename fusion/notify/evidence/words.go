@@ -25,7 +25,7 @@ var (
 	telephones = map[string]string{"mobile": "手机", "extension": "分机"}
 	media      = map[state.Medium]string{
 		state.ByPage: "页面", state.ByApp: "对讲应用", state.ByText: "短信", state.ByCall: "电话",
-		state.ByRadio: "通话组播报", state.ByOutlet: "对外发布",
+		state.ByRadio: "通话组播报", state.ByOutlet: "对外发布", state.BySite: "另一站点",
 	}
 	outcomes = map[state.AttemptEnd]string{
 		"": "进行中", state.AttemptSent: "已发出", state.AttemptFailed: "失败", state.AttemptPostponed: "线路忙或不通",

@@ -35,6 +35,8 @@ const (
 	EvidenceSent Type = 61 // how far a notice got with the people of the sender and the sites below it
 	WarningsHeld Type = 62 // the warnings in force at a site whose way up has changed
 
+	OverlapTold Type = 180 // a warning's recipients whom a county and its township both have in their address books
+
 	EvidenceReturned Type = 63 // a restored site's own recipients, from its parent
 	GroupReturned    Type = 64 // a restored site's part of a shared group
 

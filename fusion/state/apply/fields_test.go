@@ -42,6 +42,7 @@ var opFieldsSince = map[string]uint32{
 	"op 160":       state.ClusterVersion,
 	"op 170":       state.ClusterVersion,
 	"op 175":       state.ClusterVersion,
+	"op 180":       state.ClusterVersion,
 	"op 176":       state.ClusterVersion,
 	"op 89 1 1 15": state.ClusterVersion, // never sent: see forOtherSites
 }

@@ -136,6 +136,7 @@ const (
 
 	NoticeAnswer Type = 740 // state.Answering
 	DivisionName Type = 741 // state.DivisionNaming
+	OverlapTell  Type = 742 // state.Overlap
 
 	NoticeAdd    Type = 300 // state.Notice: a warning or a call list
 	NoticeEnd    Type = 301 // state.NoticeEnding

@@ -3,6 +3,7 @@ package rollout
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -31,7 +32,8 @@ func (c *county) callForHelp(ctx context.Context) (err error) {
 	return err
 }
 
-// warn gives only the townships an SMS operator, so each text comes from a township's own address book.
+// warn issues two warnings. Only the townships have an SMS operator for the first, so each text comes from a township's
+// own address book. For the second the county has one too, and nobody may get the text twice.
 func (c *county) warn(ctx context.Context) error {
 	l, err := c.listen()
 	if err != nil {
@@ -39,19 +41,46 @@ func (c *county) warn(ctx context.Context) error {
 	}
 	operator := outside.NewSMSGatewayOn(l, nil)
 	c.AtEnd(operator.Close)
-	for _, b := range c.towns() {
-		err = errors.Join(err, b.admin.Call(ctx, "PUT", "/equipment/"+fusion.ID{}.Derive("sms").String(), wire.EquipmentChange{
+	connect := func(b *box) error {
+		return b.admin.Call(ctx, "PUT", "/equipment/"+fusion.ID{}.Derive("sms").String(), wire.EquipmentChange{
 			Form: "warnings_out.sms_gateways", Secrets: map[string]string{"token_file": outside.Token},
-			Settings: map[string]any{"name": "短信", "url": operator.URL, "plain": true, "answer.status": "code", "answer.taken": []string{"ok"}},
-		}, nil))
+			Settings: map[string]any{"name": "短信", "url": operator.URL, "plain": true, "answer.status": "code",
+				"answer.taken": []string{"ok"}},
+		}, nil)
 	}
+	for _, b := range c.towns() {
+		err = errors.Join(err, connect(b))
+	}
+	if err == nil {
+		_, err = c.warnEach(ctx, "11B03", operator, 1)
+	}
+	if err = errors.Join(err, connect(c.boxes[0])); err != nil {
+		return err
+	}
+	id, err := c.warnEach(ctx, "11B01", operator, 2)
+	if err != nil {
+		return err
+	}
+	harness.Sleep(ctx, 8*time.Second) // longer than a township waits for its county's word
+	var info wire.NoticeInfo
+	err = c.dispatcher.Call(ctx, "GET", "/notices/"+id.String(), nil, &info)
+	c.Check("each person is counted once", fmt.Sprint(townships), fmt.Sprint(info.Tally.Listed), info.Tally.Listed == townships)
+	c.AtMost("texts_doubled", float64(len(operator.Got())-2*townships), 0)
+	return err
+}
+
+// warnEach issues a warning, and waits until one person of each township has some texts in all.
+func (c *county) warnEach(ctx context.Context, hazard warning.Hazard, operator *outside.SMSGateway, texts int,
+) (fusion.ID, error) {
 	harness.Sleep(ctx, 2*time.Second) // a node looks at the record's devices once a second
-	draft := notify.WarningDraft{Hazard: "11B03", Colour: warning.Red, Audience: state.Audience{Duties: []string{"巡查员"}}}
-	err = errors.Join(err, c.dispatcher.Call(ctx, "POST", "/warnings", draft, nil))
+	draft := notify.WarningDraft{Hazard: hazard, Colour: warning.Red, Audience: state.Audience{Duties: []string{"巡查员"}}}
+	var info wire.NoticeInfo
+	err := c.dispatcher.Call(ctx, "POST", "/warnings", draft, &info)
 	for i := 0; i < townships && err == nil; i++ {
-		err = c.Soon(ctx, "the county's warning reaches the people of "+townName(i), time.Minute, func() (bool, error) {
-			return slices.ContainsFunc(operator.Got(), func(x outside.Text) bool { return x.To == mobileIn(i) }), nil
+		what := fmt.Sprintf("the county's warning %d reaches the people of %s", texts, townName(i))
+		err = c.Soon(ctx, what, time.Minute, func() (bool, error) {
+			return len(slices.DeleteFunc(operator.Got(), func(x outside.Text) bool { return x.To != mobileIn(i) })) >= texts, nil
 		})
 	}
-	return err
+	return info.ID, err
 }

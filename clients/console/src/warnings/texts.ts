@@ -32,6 +32,8 @@ const warningsZh = {
   sites_ended: '{names} 已停发、解除或改发预警，请电话核实',
   only_some: '这里只列出其中 {n} 人。完整名单见详情中的“人员”，筛选“无法送达”。',
   without_silent: '另有 {n} 个站点未送达，那里的人员未计入',
+  warned_above: '本辖区另有 {n} 人由上级通知，未计入。与上级断开后，其中未完成的转由本站通知',
+  listed_twice: '其中 {n} 人在乡镇也有终端或通知方式，计了两次；在任一处确认即可',
   unchecked: '短信网关 {names} 的答复无法核对：“已发出”的短信可能已被拒收，请电话核实',
   unreported: '{n} 人还没有送达回执，可能关机或没有信号：{names}。请电话核实或派人上门',
   overtaken: '另有同类预警仍在生效。在该预警范围内，不要再转告解除。若发布单位确认它也已结束，请手动解除它。', show_newer: '查看该预警',
@@ -107,7 +109,7 @@ const warningsZh = {
     all: '全部人员', unreachable: '无法送达', unreached: '还没有送达回执', unconfirmed: '应确认未确认',
     overdue: '超时未确认', confirmed: '已确认', to_call: '待叫应',
   },
-  means: { page: '页面', app: '应用', text: '短信', call: '电话', radio: '通话组播报', operator: '值班员', outlet: '对外发布' },
+  means: { page: '页面', app: '应用', text: '短信', call: '电话', radio: '通话组播报', operator: '值班员', site: '经', outlet: '对外发布' },
   via: { mobile: '手机', extension: '分机' },
   outcome: {
     under_way: '进行中', sent: '已发出', failed: '失败', postponed: '线路忙或不通，稍后重试',
@@ -292,6 +294,8 @@ const warningsEn: typeof warningsZh = {
   withheld: 'Still under that warning, and given no all-clear: {n}',
   only_some: 'Only {n} named here. The People tab has everybody.',
   without_silent: 'The people of {n} unreached site is not counted | The people of {n} unreached sites are not counted',
+  warned_above: 'Not counted: {n} of our people, whom the site above warns. If its link fails, we take over the rest',
+  listed_twice: 'Counted twice: {n}, whom their township can reach too. One confirmation counts at both sites',
   unchecked: 'The answers of the SMS gateway {names} are not checked. '
     + 'A sent text may have been refused: call to be sure',
   unreached: {
@@ -385,7 +389,7 @@ const warningsEn: typeof warningsZh = {
   },
   means: {
     page: 'page', app: 'app', text: 'text', call: 'call', radio: 'announcement', operator: 'dispatcher',
-    outlet: 'outlet',
+    site: 'via', outlet: 'outlet',
   },
   via: { mobile: 'mobile', extension: 'extension' },
   outcome: {

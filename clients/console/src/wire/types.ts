@@ -2327,7 +2327,7 @@ export interface Me {
 }
 
 /** state.Medium */
-export type Medium = 'page' | 'app' | 'text' | 'call' | 'radio' | 'operator' | 'outlet'
+export type Medium = 'page' | 'app' | 'text' | 'call' | 'radio' | 'operator' | 'site' | 'outlet'
 
 /** state.Member */
 export interface Member {
@@ -2692,6 +2692,7 @@ export interface NoticeInfo {
   unlisted?: SiteTally[]
   stalled?: StalledSite[]
   foreign?: Unit[]
+  overlap?: OverlapCounts
   newer?: ID[]
   order?: ID
 }
@@ -2787,6 +2788,12 @@ export interface OverduePerson {
   at: number
   confirmed?: number
   covered?: number
+}
+
+/** state.OverlapCounts */
+export interface OverlapCounts {
+  above?: number
+  twice?: number
 }
 
 /** state.Overlay */

@@ -41,6 +41,9 @@ func Subject() apply.Subject {
 			command.NoticeReport: apply.OnCommand[state.IDKey]{
 				Run: reportEvidence, Class: apply.FollowUp, Reserve: apply.UseWholeReserve,
 			},
+			command.OverlapTell: apply.OnCommand[state.Overlap]{
+				Run: tellOverlap, IsNew: true, Class: apply.FollowUp, Reserve: apply.UseWholeReserve,
+			},
 			command.TemplateSet: apply.OnCommand[state.WarningTemplate]{
 				Run: setTemplate, Audit: "template.set",
 			},
@@ -63,6 +66,7 @@ func Subject() apply.Subject {
 			op.EvidenceReturned: apply.OnOp[returnedEvidenceOp]{
 				Thin: op.Later, FromSite: takeReturnedEvidence, Vital: true,
 			},
+			op.OverlapTold: apply.OnOp[state.Overlap]{Thin: op.Later, FromSite: takeOverlap, Vital: true},
 			op.EvidenceSent: apply.OnOp[evidenceOp]{
 				Claim: evidenceOp.claim, FromSite: takeEvidence, Vital: true,
 			},

@@ -1,0 +1,72 @@
+package notices
+
+import (
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+)
+
+// overlapLifetime is in seconds. A site tells its overlap anew when a link returns, so an old one needn't wait for that.
+const overlapLifetime = 600
+
+func checkOverlap(c *apply.Change, x state.Overlap, other fusion.Site) error {
+	if len(x.People) > state.MaxTownshipPeople {
+		return refuse.Bad("too_many_recipients", "at most %d recipients at once", state.MaxTownshipPeople)
+	}
+	if other == 0 || (other != c.Place().Parent && c.PeerOf(other).Parent != c.Self().Number) {
+		return fusion.E(fusion.NotAllowed, "not_below", "site %d is neither the parent nor a child of this one", other)
+	}
+	return nil
+}
+
+// tellOverlap replaces an overlap that hasn't left yet.
+func tellOverlap(c *apply.Change, x state.Overlap) error {
+	n, err := FindNotice(c, x.Notice)
+	if err != nil {
+		return err
+	}
+	to, about := x.Site, "overlap "+n.ID.String()
+	if err := checkOverlap(c, x, to); err != nil {
+		return err
+	}
+	if to == c.Place().Parent {
+		c.Save(state.TwinsToldKey(n.ID), len(x.People))
+		announceOverlap(c, n)
+	}
+	o := op.Op{ID: c.OwnOpID(about, to), Type: op.OverlapTold, Precedence: uint8(fusion.Immediate),
+		Lifetime: overlapLifetime, Exercise: n.Exercise}
+	x.Site = 0
+	c.Send(ledger.Letter{Op: o, About: about, Fleeting: true}, x, []fusion.Site{to})
+	return nil
+}
+
+func takeOverlap(c *apply.Change, x state.Overlap, o *op.Op, _ uint64) error {
+	if !state.IsUpgraded(c) {
+		return state.ErrNeedsUpgrade
+	}
+	if err := checkOverlap(c, x, o.Origin); err != nil {
+		return err
+	}
+	n, err := FindNotice(c, x.Notice)
+	if err != nil {
+		return state.ErrWaits{Ref: noticeRef(x.Notice)}
+	}
+	k := state.OverlapsKey(n.ID).Site(o.Origin)
+	if old, _ := kv.Get[state.Overlap](c, k); o.HLC > old.Version {
+		x.Site, x.Version = o.Origin, o.HLC
+		c.Save(k, x)
+		announceOverlap(c, n)
+	}
+	return nil
+}
+
+// announceOverlap makes the lister and the pages read a notice again.
+func announceOverlap(c *apply.Change, n state.Notice) {
+	p, _ := kv.Get[state.ListProgress](c, state.ProgressKey(n.ID))
+	totals := state.WithForeignMembers(c, n, p.Total)
+	c.Emit("notice_progress", n.ID.String(), state.NoticeProgress{Notice: n.ID, Tally: totals})
+}
