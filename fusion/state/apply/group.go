@@ -156,6 +156,7 @@ func (c *Change) dropGroup(n fusion.Number) {
 	c.keepGroupName(n) // messages to it may still be on their way
 	c.Delete(table.Group.Of(n))
 	c.forgetLeftOut(n)
+	c.Delete(kv.Keys(c, leaversKey(n), kv.NoLimit)...)
 	c.Delete(kv.Keys(c, state.EmptiedSitesKey(n), kv.NoLimit)...)
 	c.dropPositionGroup(n)
 	c.forgetNames(n)

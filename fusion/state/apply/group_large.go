@@ -55,7 +55,7 @@ func (c *Change) continueSweep() {
 		if x.Ending {
 			c.LeavePatch(k.LastNumber())
 			c.dropGroup(k.LastNumber())
-		} else {
+		} else if c.returnLeavers(k.LastNumber()) {
 			c.sweep(k.LastNumber(), x)
 		}
 	}

@@ -53,7 +53,15 @@ func (c *Change) changeSharing(x state.SharingChange) error {
 	if x.Shared {
 		*list, c.Detail = append(*list, site), "+ "+whom
 	}
-	return c.ShareGroup(g)
+	before, members := c.Sharers(x.Group), kv.List[state.Member](c, table.Member.Of(x.Group))
+	if err := c.ShareGroup(g); err != nil {
+		return err
+	}
+	c.keepLeaversOf(x.Group, members, state.Without(before, c.Sharers(x.Group)...))
+	if finished := c.returnLeavers(x.Group); !finished {
+		c.sweepLater(x.Group, state.MemberSweep{})
+	}
+	return nil
 }
 
 func (c *Change) setSharers(g state.Group, sites []fusion.Site) {

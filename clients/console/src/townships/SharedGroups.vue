@@ -1,11 +1,14 @@
 <script setup lang="ts">
 import { onMounted, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { ask } from '../ui/ask'
 import { attempt } from '../ui/fault'
 import { all, del, put } from '../wire/http'
 import type { Sharing } from '../wire/types'
 
 /** Ticks the groups that are shared with one site or, without a site, with all sites below. */
 const { site = 0 } = defineProps<{ site?: number }>()
+const { t } = useI18n()
 const list = ref<Sharing[]>()
 const load = () => attempt(async () => { list.value = await all<Sharing>('/sharings') })
 onMounted(load)
@@ -14,7 +17,10 @@ const followsTree = (s: Sharing): boolean => !!s.others?.includes(site)
 const isShared = (s: Sharing): boolean => (site ? followsTree(s) || !!s.named?.includes(site) : !!s.all)
 async function change(s: Sharing, box: HTMLInputElement): Promise<void> {
   const path = `/sharings/${s.group}/${site ? `sites/${site}` : 'below'}`
-  await attempt(() => (box.checked ? put(path, undefined) : del(path)))
+  const shares = box.checked
+  if (shares || await ask(t('townships.unshare_sure', { name: s.name }), t('townships.unshare'), true)) {
+    await attempt(() => (shares ? put(path, undefined) : del(path)))
+  }
   await load()
   box.checked = isShared(list.value?.find((x) => x.group === s.group) ?? s) // it may have been refused
 }
