@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/wire"
@@ -56,7 +57,7 @@ func Sites(sites []wire.SiteState, kinds wire.Kinds, now time.Time) (list []prob
 		case s.State == "expelled" && !s.OurParent:
 			continue
 		case s.State == "expelled" || s.State == "cut_off":
-			list = append(list, cutOffKind(s.Silence).Of(number, name).From(timeOf(s.Heard)))
+			list = append(list, cutOffKind(s, now).Of(number, name).From(timeOf(s.Heard)))
 			continue
 		case s.Stalled != 0:
 			list = append(list, siteStalled.Of(number, name).From(timeOf(s.Stalled)))
@@ -100,9 +101,19 @@ func dialledInVain(s wire.SiteState, now time.Time) (bearers []string) {
 }
 
 // cutOffKind keeps the kind's name, by which monitors know it.
-func cutOffKind(silence string) problem.Kind {
+func cutOffKind(s wire.SiteState, now time.Time) problem.Kind {
 	k := siteCutOff
-	switch silence {
+	refusesUs := func(e wire.LinkError) bool {
+		isRemote := strings.Contains(e.Error, "remote") // as Go's TLS and QUIC mark the other end's alert
+		return isRemote && strings.Contains(e.Error, "tls: bad certificate") && now.Sub(timeOf(e.At)) < redialWithin
+	}
+	if slices.ContainsFunc(s.LinkErrors, refusesUs) {
+		k.What = say("线路是通的，但站点 {1} 不接受本站", "The line works, but site {1} doesn't accept this site")
+		k.Do = say("电话联系对方：可能是回执尚未录入、接入码已撤销、本站已被断开，或两边时钟不准。",
+			"Telephone it. It may lack our reply, have revoked our code or cut us out, or a clock may be wrong.")
+		return k
+	}
+	switch s.Silence {
 	case wire.NotTried:
 		k.What = say("到站点 {1} 只剩窄带链路，尚未试通", "Only a thin link to site {1} is left, not tried yet")
 		k.Why = say("发一条消息才能知道是否通。", "Only a message will show whether it works.")

@@ -43,3 +43,17 @@ func TestOnlyANeighbourOfAnEarlierReleaseIsListedAsOld(t *testing.T) {
 		}
 	}
 }
+
+func TestASiteThatRefusesUsIsNoFaultOfTheLine(t *testing.T) {
+	now := time.Now()
+	for text, refuses := range map[string]bool{
+		"CRYPTO_ERROR 0x12a (remote): tls: bad certificate": true,
+		"remote error: tls: bad certificate":                true,
+		"timeout: no recent network activity":               false,
+	} {
+		s := wire.SiteState{Site: 2, State: "cut_off", LinkErrors: []wire.LinkError{{At: state.MillisOf(now), Error: text}}}
+		if got := cutOffKind(s, now); (got.Do != siteCutOff.Do) != refuses || got.Name != siteCutOff.Name {
+			t.Errorf("after %q: %+v", text, got)
+		}
+	}
+}
