@@ -22,7 +22,7 @@ type JoinCodes interface {
 	// Make returns a code, and the hash that the record keeps of it.
 	Make(township bool, random io.Reader) (hash []byte, code string, err error)
 	// File returns the text of a file for a township that can't reach this site.
-	File(code string, x state.SiteInvitation, people []state.BookEntry) (string, error)
+	File(code string, x state.SiteInvitation) (string, error)
 	ReadReply(text string) (state.SiteEnrolling, error)
 }
 
@@ -34,9 +34,10 @@ const (
 // joinCodeRoutes serves the codes for townships and further nodes.
 type joinCodeRoutes struct {
 	base
-	codes  JoinCodes
-	secret dispatch.Secret
-	masks  *dispatch.Masks
+	codes     JoinCodes
+	secret    dispatch.Secret
+	masks     *dispatch.Masks
+	siteLinks func() ([]wire.SiteState, error)
 }
 
 func (s *joinCodeRoutes) subject() subject {
@@ -115,11 +116,17 @@ func (s *joinCodeRoutes) addTownship(r *http.Request, id fusion.ID, q wire.Towns
 		return out, err
 	}
 	x := state.SiteInvitation{Hash: hash, Site: q.Site, Expires: msOf(s.now().Add(townshipCodeLife)), Township: &t}
-	if x.Site == 0 {
+	people, err1 := getObject(s, (*state.View).PeopleOf, t)
+	former, err2 := getObject(s, (*state.View).TownshipWith, t.Code)
+	// A township gets its former number. The record refuses the code unless that site is cut out.
+	switch x.Site, err = cmp.Or(x.Site, former.Site), cmp.Or(err1, err2); {
+	case err != nil:
+	case x.Site == 0:
 		x.Site, err = getObject(s, (*state.View).NextSite, msOf(s.now()))
+	case q.Replace && former.Enrolled() && x.Site == former.Site && !s.isKnown(hash):
+		err = s.cutOut(r, id, former.Site)
 	}
-	people, peopleErr := getObject(s, (*state.View).PeopleOf, t)
-	if err := cmp.Or(err, peopleErr); err != nil {
+	if err != nil {
 		return out, err
 	}
 	if err := s.commit.Propose(r.Context(), actorOf(r), id, command.SiteInvite, x); err != nil {
@@ -134,9 +141,32 @@ func (s *joinCodeRoutes) addTownship(r *http.Request, id fusion.ID, q wire.Towns
 	out = wire.NewJoinCode{Code: s.siteCode(x), Text: text, People: len(people)}
 	if q.File {
 		s.masks.AuditReading(actorOf(r), "")
-		out.File, err = s.codes.File(text, x, people)
+		out.File, err = s.codes.File(text, x)
 	}
 	return out, err
+}
+
+// isKnown reports whether a request is repeated. It mustn't cut out the server that has used its code.
+func (s *joinCodeRoutes) isKnown(hash []byte) bool {
+	known, err := getObject(s, (*state.View).InvitationKnown, hash)
+	return known || err != nil
+}
+
+// cutOut ends all exchange with a township whose server is lost. A working one is spared, since that would be a mistake.
+func (s *joinCodeRoutes) cutOut(r *http.Request, request fusion.ID, township fusion.Site) error {
+	sites, err := s.siteLinks()
+	isOnline := func(x wire.SiteState) bool {
+		return x.Site == township && slices.ContainsFunc(x.Links, wire.SiteLink.Connected)
+	}
+	switch {
+	case err != nil:
+		return err
+	case actorOf(r).Unapproved: // the code would be refused afterwards
+		return dispatch.ErrUnapproved
+	case slices.ContainsFunc(sites, isOnline):
+		return fusion.E(fusion.Conflict, "site_alive", "site %d is online; switch its old server off first", township)
+	}
+	return s.commit.Propose(r.Context(), actorOf(r), request.Derive("cut"), command.PeerCut, state.PeerKey{Site: township})
 }
 
 func (s *joinCodeRoutes) takeReply(r *http.Request, q wire.TownshipReply) (wire.SiteName, error) {

@@ -179,7 +179,7 @@ func (s *Server) siteSubjects() []declarer {
 		&partnerSideRoutes{partnerGate: d.Partners, partnerPresence: rules.partnerPresence,
 			partnerLinks: d.PartnerLinks},
 		&peerRoutes{base: b, sites: rules.sites, masks: rules.masks, siteLinks: d.Sites},
-		&joinCodeRoutes{base: b, codes: d.JoinCodes, secret: s.secret, masks: rules.masks},
+		&joinCodeRoutes{base: b, codes: d.JoinCodes, secret: s.secret, masks: rules.masks, siteLinks: d.Sites},
 		&sharingRoutes{base: b},
 		&firstPageRoutes{page: d.FirstPage},
 		&thinRoutes{base: b, poster: s.dispatch.Poster, thinLinks: d.Thin, carriages: s.carriages},

@@ -37,17 +37,12 @@ type DutyRoom struct {
 	DutyPhone            bool // one has registered, now or earlier
 	DutyMobile           bool // a gateway can text one of problems.mobiles
 	SiteAbove            bool
-	AccountInUse         bool // a dispatcher has logged in, and chosen a password
+	DutyPhoneOnline      bool
 }
 
 // CanTakeSOS reports whether anybody would learn of an SOS.
 func (d DutyRoom) CanTakeSOS() bool {
 	return (d.Dispatcher && d.Position) || d.DutyPhone || d.DutyMobile || d.SiteAbove
-}
-
-// HasOwnTaker reports whether somebody at the site itself would learn of an SOS.
-func (d DutyRoom) HasOwnTaker() bool {
-	return (d.AccountInUse && d.Position) || d.DutyPhone || d.DutyMobile
 }
 
 // Readiness returns the problems of a site that would fail its people. unreachable counts those without any means.

@@ -17,6 +17,8 @@ type TownshipRequest struct {
 	DutyNumber string      `json:"duty_number,omitempty"` // the public telephone number of its duty room
 	Site       fusion.Site `json:"site,omitempty"`        // its number; 0: the next free one
 	File       bool        `json:"file,omitempty"`        // also make a file, for a server without a link to this site
+	// Replace cuts out the site that has this division and is offline, and gives the new server its number.
+	Replace bool `json:"replace,omitempty"`
 }
 
 // JoinCode describes a code, without its secret.

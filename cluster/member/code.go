@@ -7,6 +7,7 @@ import (
 	"encoding/base64"
 	"errors"
 	"io"
+	"regexp"
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -21,7 +22,7 @@ import (
 type Code struct {
 	Token
 	Township bool   // it founds a site below; otherwise it adds a node
-	Address  string // of the node that made it
+	Address  string // of the site's nodes, with commas between them
 
 	Carried *Carried // set if it came in a file
 }
@@ -31,6 +32,8 @@ type Founding struct {
 	Site     fusion.Site       `cbor:"1,keyasint"`
 	Township state.Township    `cbor:"2,keyasint"`
 	People   []state.BookEntry `cbor:"3,keyasint,omitempty"`
+	// LastNumber is the highest that people had at the server which this one replaces. Other sites remember those.
+	LastNumber fusion.Number `cbor:"4,keyasint,omitempty"`
 }
 
 // Carried has all that a township needs if it can't reach the site above.
@@ -65,15 +68,15 @@ func (c Code) String() string {
 	return nodeCodePrefix + c.body() + "@" + c.Address
 }
 
-// IsCode reports whether a text begins as a code or a township's file does.
-func IsCode(text string) bool {
-	prefix, _, _ := strings.Cut(input.Compact(text), ".")
-	return prefix+"." == nodeCodePrefix || prefix+"." == townshipCodePrefix || prefix+"." == filePrefix
-}
+// codeInText finds a code or a township's file among the words with which people pass it on.
+var codeInText = regexp.MustCompile(`GT[NTF]1\.[\w-]*(@[\w.:,\[\]-]*\d)?`)
+
+// IsCode reports whether a text has the beginning of a code or of a township's file.
+func IsCode(text string) bool { return codeInText.MatchString(input.Compact(text)) }
 
 // ParseCode reads a code, or the text of a township's file.
 func ParseCode(text string) (c Code, err error) {
-	if text = input.Compact(text); strings.HasPrefix(text, filePrefix) {
+	if text = codeInText.FindString(input.Compact(text)); strings.HasPrefix(text, filePrefix) {
 		if c.Carried = new(Carried); unpack(text, filePrefix, c.Carried) != nil {
 			return Code{}, ErrBadCode
 		}

@@ -12,6 +12,9 @@ func TestACodeSurvivesAChatProgramAndAFileShowsDamage(t *testing.T) {
 	if got, err := ParseCode(" " + text[:20] + "\r\n" + strings.Replace(text[20:], ":", "：", 1)); err != nil || got != code {
 		t.Errorf("%+v, %v", got, err)
 	}
+	if got, err := ParseCode("接入码：" + text + "。请今天装好"); err != nil || got != code {
+		t.Errorf("within a sentence: %+v, %v", got, err)
+	}
 	if _, _, err := ParseInvitation(text); err == nil {
 		t.Error("a township's code counts as a node's token")
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"strings"
 	"time"
 
 	"github.com/guantong-net/guantong/cluster/mux"
@@ -19,21 +20,25 @@ import (
 const foundingTimeout = time.Minute
 
 // ErrUnreachable means that the code's site gave no answer.
-var ErrUnreachable = fusion.E(fusion.Conflict, "join_unreachable", "the server that made the code doesn't answer")
+var ErrUnreachable = fusion.E(fusion.Conflict, "join_unreachable", "no server of the site that made the code answers")
 
-func (c Code) connect(ctx context.Context, protocol string, now func() time.Time) (net.Conn, error) {
-	const dialTimeout = 10 * time.Second
-	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
-	defer cancel()
-	conn, err := c.dial(ctx, c.Address, protocol, now)
-	if err != nil {
-		return nil, fmt.Errorf("%w: %s: %v", ErrUnreachable, c.Address, err)
+// connect tries the code's addresses in turn, and keeps only the one that answers.
+func (c *Code) connect(ctx context.Context, protocol string, now func() time.Time) (conn net.Conn, err error) {
+	const dialTimeout, maxAddresses = 10 * time.Second, 3
+	addresses := strings.Split(c.Address, ",")
+	for _, address := range addresses[:min(len(addresses), maxAddresses)] {
+		ctx, cancel := context.WithTimeout(ctx, dialTimeout)
+		conn, err = c.dial(ctx, address, protocol, now)
+		if cancel(); err == nil {
+			c.Address = address
+			return conn, nil
+		}
 	}
-	return conn, nil
+	return nil, fmt.Errorf("%w: %s: %v", ErrUnreachable, c.Address, err)
 }
 
 // AskSettings returns the settings of the code's site, and a name that none of its nodes has.
-func (c Code) AskSettings(ctx context.Context, now func() time.Time) (settings []byte, node string, _ error) {
+func (c *Code) AskSettings(ctx context.Context, now func() time.Time) (settings []byte, node string, _ error) {
 	conn, err := c.connect(ctx, mux.Join, now)
 	if err != nil {
 		return nil, "", err
@@ -47,13 +52,13 @@ func (c Code) AskSettings(ctx context.Context, now func() time.Time) (settings [
 }
 
 // AskFounding returns the township that the code founds, without its people.
-func (c Code) AskFounding(ctx context.Context, now func() time.Time) (Founding, error) {
+func (c *Code) AskFounding(ctx context.Context, now func() time.Time) (Founding, error) {
 	f, _, err := c.requestFounding(ctx, "", now)
 	return f, err
 }
 
 // Found enrols a new township as Enrol does, and also returns its people.
-func (c Code) Found(ctx context.Context, card string, now func() time.Time) (Founding, pki.Card, error) {
+func (c *Code) Found(ctx context.Context, card string, now func() time.Time) (Founding, pki.Card, error) {
 	f, text, err := c.requestFounding(ctx, card, now)
 	if err != nil {
 		return f, pki.Card{}, err
@@ -62,7 +67,7 @@ func (c Code) Found(ctx context.Context, card string, now func() time.Time) (Fou
 	return f, parent, err
 }
 
-func (c Code) requestFounding(ctx context.Context, card string, now func() time.Time) (Founding, string, error) {
+func (c *Code) requestFounding(ctx context.Context, card string, now func() time.Time) (Founding, string, error) {
 	ctx, cancel := context.WithTimeout(ctx, foundingTimeout)
 	defer cancel()
 	conn, err := c.connect(ctx, mux.Enrol, now)

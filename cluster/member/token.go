@@ -78,7 +78,8 @@ func parseToken(text, prefix string) (t Token, err error) {
 // ParseInvitation parses TOKEN@host:port, or a Code, for a new node.
 func ParseInvitation(text string) (t Token, address string, err error) {
 	if c, err := ParseCode(text); err == nil && !c.Township {
-		return c.Token, c.Address, nil
+		first, _, _ := strings.Cut(c.Address, ",")
+		return c.Token, first, nil
 	}
 	return parseInvitation(text, tokenPrefix)
 }

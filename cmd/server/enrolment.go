@@ -90,18 +90,23 @@ func (s *siteEnrolment) card() (pki.Card, ed25519.PrivateKey, error) {
 	if err != nil {
 		return pki.Card{}, nil, err
 	}
-	card.Addresses = []string{s.nodes.port.announce}
 	place, _ := state.Look(s.node, (*state.View).Place)
 	card.Code, card.Parent = place.Code, place.Parent
+	isDialled := func(d devices.Spec) bool { return !d.LearnsPeers }
+	card.Addresses = append(s.nodeAddresses(), s.links.equipment.present().Devices().Where(isDialled).Announced()...)
+	return card, key, nil
+}
+
+// nodeAddresses lists where the site's nodes are reached, this one first.
+func (s *siteEnrolment) nodeAddresses() []string {
+	addresses := []string{s.nodes.port.announce}
 	nodes, _ := state.Look(s.node, (*state.View).Nodes)
 	for _, n := range nodes {
-		if n.Role != state.NodeRemoved && n.Address != "" && !slices.Contains(card.Addresses, n.Address) {
-			card.Addresses = append(card.Addresses, n.Address)
+		if n.Role != state.NodeRemoved && n.Address != "" && !slices.Contains(addresses, n.Address) {
+			addresses = append(addresses, n.Address)
 		}
 	}
-	isDialled := func(d devices.Spec) bool { return !d.LearnsPeers }
-	card.Addresses = append(card.Addresses, s.links.equipment.present().Devices().Where(isDialled).Announced()...)
-	return card, key, nil
+	return addresses
 }
 
 // admitSite enrols another site by its card. Given addresses replace those on the card. With "wait" we don't

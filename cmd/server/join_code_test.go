@@ -156,7 +156,8 @@ func TestATownshipAndAFurtherServerJoinByOneCommand(t *testing.T) {
 	}
 	county.Until(time.Minute, "the township's lacks", func() bool {
 		row := rowInTree(t, top, 8)
-		return row.Parent == 7 && row.Untold == nil && slices.Equal(row.Lacks, []wire.Provision{wire.HasBackup, wire.HasSpareLink})
+		lacks := []wire.Provision{wire.HasBackup, wire.HasSpareLink, wire.HasSOSTaker} // no console is open
+		return row.Parent == 7 && row.Untold == nil && slices.Equal(row.Lacks, lacks)
 	})
 
 	backups := t.TempDir()
@@ -181,8 +182,9 @@ func TestATownshipJoinsByStick(t *testing.T) {
 	t.Parallel()
 	county, top := newCounty(t, unreachable(t))
 	stick := t.TempDir()
-	codes := []wire.NewJoinCode{townshipCode(t, top, true), townshipCode(t, top, true)}
-	changeByAPI(t, top, http.MethodDelete, "/join-codes/"+codes[1].Code.ID.String(), nil)
+	first := townshipCode(t, top, true)
+	changeByAPI(t, top, http.MethodDelete, "/join-codes/"+first.Code.ID.String(), nil)
+	codes := []wire.NewJoinCode{townshipCode(t, top, true), first}
 	carry := func(i int, box *realSite, n *siteNode) (printed string, _ wire.TownshipReply) {
 		file := filepath.Join(stick, fmt.Sprint(i))
 		if err := os.WriteFile(file+".txt", []byte(codes[i].File), 0o600); err != nil {

@@ -1,9 +1,11 @@
 package server
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/guantong-net/guantong/cluster/member"
@@ -19,22 +21,32 @@ type joinCodes struct {
 
 // Make implements api.JoinCodes.
 func (s joinCodes) Make(township bool, random io.Reader) (hash []byte, code string, _ error) {
-	port := s.enrolment.nodes.port
-	if port == nil {
+	if s.enrolment.nodes.port == nil {
 		return nil, "", fusion.E(fusion.Conflict, "no_node_port", "%v", errNoPort)
 	}
+	const maxAddresses = 3 // people may have to type the code
+	addresses := s.enrolment.nodeAddresses()
 	t, err := member.NewToken(s.cfg.Site.Number, s.data.Authority.Root(), random)
-	return t.Hash(), member.Code{Token: t, Township: township, Address: port.announce}.String(), err
+	address := strings.Join(addresses[:min(len(addresses), maxAddresses)], ",")
+	return t.Hash(), member.Code{Token: t, Township: township, Address: address}.String(), err
 }
 
 // File implements api.JoinCodes.
-func (s joinCodes) File(code string, x state.SiteInvitation, people []state.BookEntry) (string, error) {
-	card, err := s.enrolment.ownCard()
-	if err != nil {
+func (s joinCodes) File(code string, x state.SiteInvitation) (string, error) {
+	card, err1 := s.enrolment.ownCard()
+	f, err2 := s.foundingOf(x)
+	if err := cmp.Or(err1, err2); err != nil {
 		return "", err
 	}
-	return member.Carried{Code: code, Card: card, Expires: x.Expires,
-		Founding: member.Founding{Site: x.Site, Township: *x.Township, People: people}}.Write()
+	return member.Carried{Code: code, Card: card, Expires: x.Expires, Founding: f}.Write()
+}
+
+func (s joinCodes) foundingOf(x state.SiteInvitation) (member.Founding, error) {
+	return state.Look(s.node, func(v *state.View) (member.Founding, error) {
+		people, err1 := v.PeopleOf(*x.Township)
+		last, err2 := v.LastPersonOf(x.Site)
+		return member.Founding{Site: x.Site, Township: *x.Township, People: people, LastNumber: last}, cmp.Or(err1, err2)
+	})
 }
 
 // ReadReply implements api.JoinCodes.
@@ -51,8 +63,7 @@ func (s joinCodes) founding(hash []byte) (f member.Founding, _ error) {
 	if x.Township == nil {
 		return f, member.ErrBadCode
 	}
-	people, err := state.Look(s.node, func(v *state.View) ([]state.BookEntry, error) { return v.PeopleOf(*x.Township) })
-	return member.Founding{Site: x.Site, Township: *x.Township, People: people}, err
+	return s.foundingOf(x)
 }
 
 // nodeSettings also gives the first name that no node has, so a replacement gets that of the removed node.

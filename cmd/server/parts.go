@@ -65,6 +65,7 @@ func (s *server) consoleParts() []part {
 		{consoleStage, "problem dates", s.health.problems.SaveDates, always},
 		{consoleStage, "conditions", s.health.history.ReportConditions, hasRelay},
 		{consoleStage, "key contacts", s.health.history.ReportContacts, hasRelay},
+		{consoleStage, "townships' address books", s.keepTownshipBooks, hasRelay},
 		{consoleStage, "registrations", s.telephony.keepContacts, always},
 		{consoleStage, "fence", s.nodes.watchFence, hasNodePort},
 		{consoleStage, "spare heap", releaseHeap, always},

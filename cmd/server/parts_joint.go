@@ -30,11 +30,18 @@ func (s *server) follower() *follow.Follower {
 	}
 }
 
-// followAlertsAndNotices passes the record's events to the escalation of alerts and to the sender of
-// warnings.
+func (s *server) keepTownshipBooks(ctx context.Context) error {
+	k := &s.townships
+	k.Record, k.Emergencies, k.Log = s.node, s.cfg.Emergencies(), s.log
+	return k.Run(ctx)
+}
+
+// followAlertsAndNotices passes the record's events to the escalation of alerts, the sender of warnings, and the keeper
+// of townships' address books.
 func (s *server) followAlertsAndNotices(ctx context.Context) error {
 	return s.node.Follow(ctx, func() error { return nil }, func(e state.Event) {
 		s.warnings.sender.Follow(e)
+		s.townships.Follow(e)
 		if a, ok := e.Data.(state.Alert); ok {
 			s.duty.escalation.Changed()
 			s.equipment.alertRaised(a)

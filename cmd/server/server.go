@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/guantong-net/guantong/clients/roster/townshipbook"
 	"github.com/guantong-net/guantong/cmd/internal/config"
 	"github.com/guantong-net/guantong/cmd/internal/datadir"
 	"github.com/guantong-net/guantong/fusion"
@@ -35,6 +36,7 @@ type server struct {
 	warnings  warningDesk
 	orders    orderDesk
 	duty      dutyJobs
+	townships townshipbook.Keeper
 	partners  partnerSites
 	apps      apps
 	console   console

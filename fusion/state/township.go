@@ -37,40 +37,30 @@ func (t Township) Has(division warning.Division, org string) bool {
 	return DivisionOf(t.Code).Contains(division) || (division == "" && slices.Contains(strings.Split(org, "/"), t.Name))
 }
 
-// BookEntry is a person of the address book, as a new township gets them. The numbers are those of the county.
-type BookEntry struct {
-	Name    string  `cbor:"1,keyasint"`
-	Org     string  `cbor:"2,keyasint,omitempty"`
-	Contact Contact `cbor:"3,keyasint"`
+// TownshipWith returns the site directly below that has a division, also one that was cut out. It is zero if none has.
+func TownshipWith(r kv.Source, code string) (township Peer) {
+	self, _ := kv.Get[Site](r, table.Site.Key())
+	for _, p := range kv.List[Peer](r, table.Peer.Key()) {
+		if p.Parent == self.Number && DivisionOf(p.Code) == DivisionOf(code) && !township.Enrolled() {
+			township = p
+		}
+	}
+	return township
 }
 
-// MaxTownshipPeople limits the part of the address book that a new township gets.
-const MaxTownshipPeople = 5000
+// TownshipWith is the function of that name as a query.
+func (v *View) TownshipWith(code string) (Peer, error) {
+	return kv.Ask(v.r, func(r kv.Source) Peer { return TownshipWith(r, code) })
+}
 
-// PeopleOf returns a township's part of our address book.
-func (v *View) PeopleOf(t Township) (people []BookEntry, _ error) {
-	site, err1 := v.Site()
-	contacts, err2 := v.Contacts()
-	if err := cmp.Or(err1, err2); err != nil {
-		return nil, err
-	}
-	byUnit := make(map[fusion.Number]Contact, len(contacts))
-	for _, c := range contacts {
-		byUnit[c.Unit] = c
-	}
+// LastPersonOf returns the highest number of another site's people that we know, or 0.
+func (v *View) LastPersonOf(s fusion.Site) (last fusion.Number, _ error) {
 	err := v.EachUnit(func(u Unit) {
-		c := byUnit[u.Number]
-		isOurs := u.Number.InBook() || u.Number.Site() == site.Number
-		if t.Has(c.Division, u.Org) && isOurs && u.Kind == PersonUnit && !u.Revoked && !u.SelfNamed {
-			c.Unit, c.Revision = u.Number, 0
-			people = append(people, BookEntry{u.Name, u.Org, c})
+		if !u.Number.InBook() && u.Number.Site() == s && u.Kind == PersonUnit {
+			last = u.Number
 		}
 	})
-	if len(people) > MaxTownshipPeople {
-		return nil, refuse.Bad("too_many_people", "%d people lie in %s; a new site takes at most %d", len(people), t.Code,
-			MaxTownshipPeople)
-	}
-	return people, err
+	return last, err
 }
 
 // SitesInUse returns the numbers that a new township can't get: those of the tree, of enrolled sites, and of townships
@@ -78,8 +68,12 @@ func (v *View) PeopleOf(t Township) (people []BookEntry, _ error) {
 func SitesInUse(r kv.Source, now Moment) tree.Set {
 	self, _ := kv.Get[Site](r, table.Site.Key())
 	used := TreeOf(r).Listed.Or(tree.SetOf(self.Number))
-	for _, p := range Neighbours(r) {
-		used.Add(p.Site)
+	for _, p := range kv.List[Peer](r, table.Peer.Key()) {
+		if p.Enrolled() && !p.Site.Terminal() {
+			used.Add(p.Site)
+		} else if p.Parent == self.Number { // the tree lists a child for a moment after it is cut out
+			used = used.Minus(tree.SetOf(p.Site))
+		}
 	}
 	for _, x := range kv.List[SiteInvitation](r, table.Invitation.Key()) {
 		if x.Township != nil && x.Refusal(now.AsOf(x.At)) == nil {

@@ -42,7 +42,8 @@ func (h *History) reportIfDue(ctx context.Context, now time.Time, reporter *netw
 	own, due := network.ConditionOf(status, neighbours), false
 	own.Lines = network.ProblemLines(h.Problems.List())
 	if state.Upgraded(h.Record) {
-		own.Provisions = &state.Provisions{Backup: h.HasBackup(), SOSTaker: room.HasOwnTaker()}
+		hasTaker := staffed || room.DutyPhoneOnline || room.DutyMobile
+		own.Provisions = &state.Provisions{Backup: h.HasBackup(), SOSTaker: hasTaker}
 	}
 	report, err := state.Look(h.Record, func(v *state.View) (x state.ConditionReport, err error) {
 		x, due, err = reporter.Due(now, v, own)

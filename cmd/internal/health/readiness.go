@@ -45,11 +45,13 @@ func (r *Readiness) dutyRoom() (d doctor.DutyRoom, staffed bool, _ error) {
 	for _, u := range users {
 		if !u.Disabled && identity.RightsOf(u.Roles).Has(identity.TalkAnywhere) {
 			d.Dispatcher, staffed = true, staffed || r.HasConsole(u.Unit)
-			d.AccountInUse = d.AccountInUse || !u.MustChange
 		}
 	}
 	d.Position, d.SiteAbove = len(positions) > 0, place.Parent != 0
 	d.DutyPhone = slices.ContainsFunc(positions, func(p state.Position) bool { return r.hasRegistered(p.DutyPhone) })
+	d.DutyPhoneOnline = slices.ContainsFunc(positions, func(p state.Position) bool {
+		return p.DutyPhone != 0 && r.Presence.Of(p.DutyPhone).Online
+	})
 	return d, staffed, cmp.Or(err1, err2, err3)
 }
 

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/guantong-net/guantong/clients/roster"
+	"github.com/guantong-net/guantong/clients/roster/townshipbook"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/cluster/member"
 	"github.com/guantong-net/guantong/cmd/internal/config"
@@ -32,7 +32,7 @@ type township struct {
 func draftTownship(ctx context.Context, c config.Config, code member.Code, announce string, out io.Writer,
 ) (j wire.JoinReply, err error) {
 	t := &township{code: code}
-	t.plan, err = code.AskFounding(ctx, time.Now)
+	t.plan, err = t.code.AskFounding(ctx, time.Now)
 	if errors.Is(err, member.ErrUnreachable) && code.Carried != nil {
 		t.plan, t.offline, err = code.Carried.Founding, true, nil
 		if code.Carried.Expires <= state.MillisOf(time.Now()) {
@@ -121,51 +121,13 @@ func (t *township) enrol(ctx context.Context) (reply string, _ error) {
 	return reply, t.dir.WriteAsOperator(ctx, command.SitePlaceSet, place)
 }
 
-// addPeople gives the people numbers of this site. Deputies and superiors outside the township are left out.
+// addPeople takes the first people as the server takes all later ones.
 func (t *township) addPeople(ctx context.Context) error {
-	free, err := state.Look(t.node, func(v *state.View) (*roster.FreeNumbers, error) {
-		return roster.NewFreeNumbers(v, t.cfg.Emergencies(), "unit")
-	})
-	if err != nil {
-		return err
-	}
-	numbers := make(map[fusion.Number]fusion.Number) // by the number at the site above
-	for _, p := range t.plan.People {
-		numbers[p.Contact.Unit] = free.Next()
-	}
-	err = t.commitEach(ctx, func(p state.BookEntry) error {
-		return t.add(command.UnitSet,
-			state.Unit{Number: numbers[p.Contact.Unit], Name: p.Name, Org: p.Org, Kind: state.PersonUnit})
-	})
-	if err != nil {
-		return err
-	}
-	return t.commitEach(ctx, func(p state.BookEntry) error {
-		c := p.Contact
-		c.Unit, c.Deputy, c.Superior = numbers[c.Unit], numbers[c.Deputy], numbers[c.Superior]
-		if c.Deputy == c.Unit { // two entries were merged
-			c.Deputy = 0
-		}
-		if c.Superior == c.Unit {
-			c.Superior = 0
-		}
-		return t.add(command.ContactSet, c)
-	})
-}
-
-// commitEach commits one command for each person, in batches.
-func (t *township) commitEach(ctx context.Context, add func(state.BookEntry) error) error {
-	const batchSize = 100
-	for people := range slices.Chunk(t.plan.People, batchSize) {
-		t.batch = state.BatchChange{}
-		for _, p := range people {
-			if err := add(p); err != nil {
-				return err
-			}
-		}
-		if err := t.dir.WriteAsOperator(ctx, command.Batch, t.batch); err != nil {
+	for people := range slices.Chunk(t.plan.People, state.MaxBookChange) {
+		err := t.dir.WriteAsOperator(ctx, command.BookGive, state.BookChange{Site: t.code.Site, People: people})
+		if err != nil {
 			return err
 		}
 	}
-	return nil
+	return townshipbook.Take(ctx, t.node, t.cfg.Emergencies(), t.plan.LastNumber)
 }

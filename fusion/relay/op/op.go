@@ -36,6 +36,7 @@ const (
 	WarningsHeld Type = 62 // the warnings in force at a site whose way up has changed
 
 	OverlapTold Type = 180 // a warning's recipients whom a county and its township both have in their address books
+	BookChanged Type = 181 // a county's new and changed entries of a township's people
 
 	EvidenceReturned Type = 63 // a restored site's own recipients, from its parent
 	GroupReturned    Type = 64 // a restored site's part of a shared group

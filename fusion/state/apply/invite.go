@@ -69,7 +69,16 @@ func (c *Change) checkTownship(site fusion.Site, t state.Township) error {
 		return refuse.Conflict("code_not_below", "%s does not lie in %s, the division of this site", t.Code, ours)
 	case len(state.TreeOf(c).Above(c.Self().Number)) >= tree.MaxDepth:
 		return refuse.Conflict("tree_too_deep", "a tree has at most %d levels below its top", tree.MaxDepth)
-	case state.SitesInUse(c, c.Moment()).Has(site):
+	case state.TownshipWith(c, t.Code).Enrolled():
+		return refuse.Conflict("division_taken", "a site below this one has the division %s", t.Code)
+	}
+	for _, x := range kv.List[state.SiteInvitation](c, table.Invitation.Key()) {
+		isOpen := x.Township != nil && x.Refusal(c.AsOf(x.At)) == nil
+		if isOpen && state.DivisionOf(x.Township.Code) == state.DivisionOf(t.Code) {
+			return refuse.Conflict("division_invited", "a code for the division %s is still open", t.Code)
+		}
+	}
+	if state.SitesInUse(c, c.Moment()).Has(site) {
 		return refuse.Conflict("site_taken", "number %d belongs to a site, or to a code that is still open", site)
 	}
 	return nil
@@ -116,6 +125,9 @@ func (c *Change) enrolInvited(x state.SiteEnrolling) error {
 	x.Peer.Revision, x.Peer.Store, x.Peer.Via = old.Revision, old.Store, old.Via
 	t.Used = c.At()
 	c.Save(k, t)
+	if t.Township != nil {
+		c.Save(state.BookFollowersKey().Site(t.Site), state.BookFollower{Site: t.Site, Round: c.Cmd.HLC})
+	}
 	if state.IsUpgraded(c) {
 		// A site may become our child only when it uses the invitation. If it enrols as a mere neighbour, it stays one.
 		x.Peer.AsNeighbour = t.AsNeighbour || x.Peer.Parent != c.Self().Number

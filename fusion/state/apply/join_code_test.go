@@ -1,6 +1,7 @@
 package apply_test
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
@@ -17,7 +18,7 @@ func (s *site) townshipCode(secret byte, number fusion.Site, division string) st
 func TestAUsedExpiredOrRevokedCodeMakesNoTownship(t *testing.T) {
 	s := federated(t, 1)
 	for n := range byte(3) {
-		s.do(command.SiteInvite, s.townshipCode(n+2, fusion.Site(n+2), "331124100"))
+		s.do(command.SiteInvite, s.townshipCode(n+2, fusion.Site(n+2), fmt.Sprint(331124100+int(n))))
 	}
 	s.do(command.SiteEnrol, state.SiteEnrolling{Hash: token(2), Peer: peer(2)})
 	s.refused("token_used", command.JoinCodeRevoke, state.IDKey{ID: state.JoinCodeID(token(2))})
@@ -52,6 +53,7 @@ func TestATownshipGetsAFreeNumberAndADivisionInOurs(t *testing.T) {
 	s.refused("site_taken", command.SiteInvite, s.townshipCode(1, 2, "331124100"))
 	s.do(command.SiteInvite, s.townshipCode(1, next(), "331124100"))
 	s.refused("site_taken", command.SiteInvite, s.townshipCode(2, 3, "331124101"))
+	s.refused("division_invited", command.SiteInvite, s.townshipCode(2, 4, "331124100"))
 	if next() != 4 {
 		t.Errorf("after an open code for 3 comes %d", next())
 	}

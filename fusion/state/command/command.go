@@ -263,6 +263,9 @@ const (
 
 	JoinCodeRevoke   Type = 960 // state.IDKey
 	GroupShareChange Type = 961 // state.SharingChange
+	BookTell         Type = 962 // state.BookChange: at a county, for a township
+	BookGive         Type = 963 // state.BookChange: at a new township, from its county
+	BookTake         Type = 964 // state.BookLink
 
 	StreamKeyAdd    Type = 865 // state.StreamKey
 	StreamKeyRevoke Type = 866 // state.IDKey

@@ -177,6 +177,6 @@ func tablesDroppedByRenumbering() []kv.Table {
 		table.Event, table.Token, table.Invitation, table.Tree, table.Condition, table.Lookup, table.FixFeed, table.FixRelay, table.AlertCopy,
 		table.Circular, table.CircularDue, table.CircularSent, table.Peer, table.Share, table.WideShare, table.Copy, table.Told, table.ToldFar,
 		table.Carriage, table.WideCarriage, table.Await, table.AwaitOf, table.Refused, table.Heard, table.Lost, table.Missed, table.Lineage, table.Bulletin,
-		table.FileSketch,
+		table.FileSketch, table.TownshipBook,
 	}
 }

@@ -95,4 +95,5 @@ var Current = apply.NewMachine(
 	migrate.Subject(),
 	matters.Subject(),
 	sites.FileSketchSubject(),
+	sites.TownshipBookSubject(),
 )

@@ -266,6 +266,9 @@ const Stun kv.Table = 0x9E
 // Equipment: "e", ID → Equipment; "s" → ID of the last change.
 const Equipment kv.Table = 0x9F
 
+// TownshipBook has what a county and its townships know of each other's address books: see township_book.go.
+const TownshipBook kv.Table = 0x99
+
 // FileSketch has the sketches of our attachments that are owed, or can't be made: see file_sketch.go.
 const FileSketch kv.Table = 0x9C
 

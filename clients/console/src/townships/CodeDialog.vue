@@ -8,15 +8,17 @@ import Modal from '../ui/Modal.vue'
 import { stamp } from '../ui/time'
 import { toast } from '../ui/toast'
 import { post } from '../wire/http'
-import type { JoinCodeRequest, NewJoinCode } from '../wire/types'
+import type { JoinCodeRequest, NetworkSite, NewJoinCode } from '../wire/types'
 import { saveText } from './file'
 
-/** Makes the code for a township or a further server, and shows it once. */
-const { township } = defineProps<{ township: boolean }>()
+/** Makes the code for a township or a further server, and shows it once. `replaces` is a township that has lost its server. */
+const { township, replaces = undefined } = defineProps<{ township: boolean; replaces?: NetworkSite }>()
 const emit = defineEmits<{ close: []; made: [] }>()
 const { t } = useI18n()
 const { busy, run } = useBusy()
-const form = reactive({ name: '', code: '', duty_number: '', site: '', file: false })
+const form = reactive({
+  name: replaces?.name ?? '', code: replaces?.code ?? '', duty_number: '', site: '', file: false, replace: !!replaces,
+})
 const made = ref<NewJoinCode>()
 const shown = ref<HTMLTextAreaElement>()
 
@@ -32,7 +34,7 @@ async function copy(text: string): Promise<void> {
 </script>
 
 <template>
-  <Modal :title="$t(township ? 'townships.add' : 'townships.add_node')" @close="emit('close')">
+  <Modal :title="$t(replaces ? 'townships.replace' : township ? 'townships.add' : 'townships.add_node')" @close="emit('close')">
     <div v-if="made" class="form">
       <b v-if="township" role="status">{{ $t('townships.made', { name: made.code.name, site: made.code.site, n: made.people }) }}</b>
       <p v-if="township && !made.people" class="warn">{{ $t('townships.no_people') }}</p>
@@ -50,8 +52,12 @@ async function copy(text: string): Promise<void> {
     </div>
     <form v-else class="form" @submit.prevent="make">
       <template v-if="township">
-        <label class="field"><span>{{ $t('townships.name') }}</span><input v-model="form.name" required maxlength="40" data-testid="township-name" /></label>
+        <p v-if="replaces" class="warn">{{ $t('townships.replace_hint', { name: replaces.name }) }}</p>
         <label class="field">
+          <span>{{ $t('townships.name') }}</span>
+          <input v-model="form.name" required maxlength="40" data-testid="township-name" />
+        </label>
+        <label v-if="!replaces" class="field">
           <span>{{ $t('townships.division') }}</span>
           <input v-model="form.code" required maxlength="20" inputmode="numeric" data-testid="township-division" />
         </label>
@@ -59,7 +65,7 @@ async function copy(text: string): Promise<void> {
           <span>{{ $t('townships.duty_number') }}</span>
           <input v-model="form.duty_number" type="tel" maxlength="20" data-testid="township-duty" />
         </label>
-        <label class="field">
+        <label v-if="!replaces" class="field">
           <span>{{ $t('townships.number') }}</span>
           <input v-model="form.site" pattern="\s*[0-9０-９]{1,4}\s*" inputmode="numeric" data-testid="township-number" />
           <small class="dim">{{ $t('townships.number_hint') }}</small>

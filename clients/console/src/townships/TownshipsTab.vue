@@ -12,7 +12,7 @@ import Modal from '../ui/Modal.vue'
 import { stamp } from '../ui/time'
 import { toast } from '../ui/toast'
 import { all, del, get, post, put } from '../wire/http'
-import type { JoinCode, Provision, SiteInfo, SiteName } from '../wire/types'
+import type { JoinCode, NetworkSite, Provision, SiteInfo, SiteName } from '../wire/types'
 import CodeDialog from './CodeDialog.vue'
 import PastedText from './PastedText.vue'
 import SharedGroups from './SharedGroups.vue'
@@ -24,6 +24,7 @@ const { t } = useI18n()
 const [session, network, record, { busy, run }] = [useSession(), useNetwork(), useRecord(), useBusy()]
 const dialog = ref<'township' | 'node' | 'reply'>()
 const [codes, codesFailed, division, reply] = [ref<JoinCode[]>([]), ref(false), ref(''), ref('')]
+const replaced = ref<NetworkSite>()
 const children = computed(() => network.tree?.sites.filter((s) => s.parent === session.site?.number))
 
 async function load(): Promise<void> {
@@ -74,7 +75,10 @@ const takeReply = () => run(async () => {
       <p v-if="network.failed || codesFailed" class="warn">{{ $t('health.failed') }}</p>
       <table v-if="children?.length">
         <thead>
-          <tr><th>{{ $t('townships.col.site') }}</th><th v-for="p in provisions" :key="p">{{ $t(`townships.provision.${p}`) }}</th></tr>
+          <tr>
+            <th>{{ $t('townships.col.site') }}</th>
+            <th v-for="p in provisions" :key="p">{{ $t(`townships.provision.${p}`) }}</th><td></td>
+          </tr>
         </thead>
         <tbody>
           <tr v-for="s in children" :key="s.site" :data-testid="`township-${s.site}`" :data-lacks="s.lacks?.join(' ')">
@@ -85,8 +89,14 @@ const takeReply = () => run(async () => {
             <td v-for="p in provisions" :key="p">
               <b v-if="s.lacks?.includes(p)" class="warn">{{ marks.warn }} {{ $t(`townships.lacks.${p}`) }}</b>
               <span v-else-if="s.untold?.includes(p)" class="dim">{{ $t('townships.untold') }}</span>
-              <span v-else-if="p !== 'release'" :class="s.stale ? 'dim' : 'good'">{{ marks.good }} {{ $t('townships.has') }}</span>
+              <span v-else-if="p !== 'release' && s.stale" class="dim">{{ $t('townships.unknown') }}</span>
+              <span v-else-if="p !== 'release'" class="good">{{ marks.good }} {{ $t('townships.has') }}</span>
               <span v-if="p === 'release'" class="num release">{{ s.release?.split('+')[0] }}</span>
+            </td>
+            <td class="row-actions">
+              <button v-if="s.code" class="small" data-testid="township-replace" @click="replaced = s">
+                {{ $t('townships.replace') }}
+              </button>
             </td>
           </tr>
         </tbody>
@@ -121,6 +131,7 @@ const takeReply = () => run(async () => {
       </form>
     </Modal>
     <CodeDialog v-else-if="dialog" :township="dialog === 'township'" @made="load" @close="dialog = undefined" />
+    <CodeDialog v-else-if="replaced" township :replaces="replaced" @made="load" @close="replaced = undefined" />
   </div>
 </template>
 

@@ -5317,6 +5317,7 @@ export interface TownshipRequest {
   duty_number?: string
   site?: number
   file?: boolean
+  replace?: boolean
 }
 
 /** state.TrackPoint */

@@ -1,0 +1,119 @@
+package townshipbook
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/switchboard/emergency"
+)
+
+// Record is the site's record. cluster.Node implements it.
+type Record interface {
+	state.Record
+	Leads() bool
+	Command(t command.Type, id fusion.ID, by string, payload any) (command.Command, error)
+	Write(ctx context.Context, t command.Type, id fusion.ID, payload any) error
+}
+
+const (
+	lookEvery = 5 * time.Second
+	// compareEvery finds what no event announces, such as a township that was restored.
+	compareEvery = 10 * time.Minute
+)
+
+// Keeper tells a county's townships what has changed, and takes over what a township was told. The leader does both.
+type Keeper struct {
+	Record      Record
+	Emergencies emergency.Plan // no new person gets one of its numbers
+	Log         *slog.Logger
+
+	changed atomic.Bool // the address book or the sites have
+}
+
+// Follow takes an event of the record. It doesn't block.
+func (k *Keeper) Follow(e state.Event) {
+	if e.Type == "unit" || e.Type == "contact" || e.Type == "peer" {
+		k.changed.Store(true)
+	}
+}
+
+// Run works until ctx ends.
+func (k *Keeper) Run(ctx context.Context) error {
+	var compared time.Time
+	var taken uint64
+	failed := false
+	for now := range jobs.Every(ctx, lookEvery) {
+		if !k.Record.Leads() {
+			compared, taken = time.Time{}, 0
+			continue
+		}
+		var tellErr error
+		if k.changed.Swap(false) || now.Sub(compared) > compareEvery || failed {
+			compared, tellErr = now, k.tell(ctx)
+		}
+		given, takeErr := state.Look(k.Record, (*state.View).BookGiven)
+		if takeErr == nil && (given != taken || (failed && given != 0)) {
+			taken, takeErr = given, Take(ctx, k.Record, k.Emergencies, 0)
+		}
+		err := cmp.Or(tellErr, takeErr)
+		if err != nil && !failed && ctx.Err() == nil {
+			k.Log.WarnContext(ctx, "a township's address book lags behind the county's", "error", err)
+		}
+		failed = err != nil
+	}
+	return nil
+}
+
+func (k *Keeper) tell(ctx context.Context) error {
+	changes, err := state.Look(k.Record, untold)
+	for _, x := range changes {
+		err = cmp.Or(err, k.Record.Write(ctx, command.BookTell, fusion.ID{}, x))
+	}
+	return err
+}
+
+// untold returns the entries that the townships lack.
+func untold(v *state.View) (changes []state.BookChange, _ error) {
+	followers, err := v.BookFollowers()
+	if len(followers) == 0 || err != nil {
+		return nil, err
+	}
+	site, err1 := v.Site()
+	book, err2 := v.BookEntries()
+	if err := cmp.Or(err1, err2); err != nil {
+		return nil, err
+	}
+	for _, f := range followers {
+		p, _ := v.Peer(f.Site) // one that is gone isn't enrolled
+		if !p.Enrolled() || p.Parent != site.Number || p.Code == "" {
+			continue
+		}
+		var people []state.BookEntry
+		township, count := state.Township{Name: p.Name, Code: p.Code}, 0
+		for _, e := range book {
+			if !township.Has(e.Contact.Division, e.Org) {
+				continue
+			}
+			if count++; count > state.MaxTownshipPeople {
+				break
+			}
+			if told, err := v.IsTold(f, e); err != nil {
+				return nil, err
+			} else if !told && e.Check() == nil { // an old entry may break a newer rule
+				people = append(people, e)
+			}
+		}
+		for some := range slices.Chunk(people, state.MaxBookChange) {
+			changes = append(changes, state.BookChange{Site: f.Site, People: some})
+		}
+	}
+	return changes, nil
+}

@@ -1,0 +1,120 @@
+package sites
+
+import (
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/apply"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
+	"github.com/guantong-net/guantong/fusion/state/refuse"
+)
+
+const bookRef = "book"
+
+// TownshipBookSubject declares how a county's address book reaches its townships.
+func TownshipBookSubject() apply.Subject {
+	return apply.Subject{
+		Commands: apply.Commands{
+			command.BookTell: apply.OnCommand[state.BookChange]{Run: tellBook, IsNew: true, Class: apply.Housekeeping},
+			command.BookGive: apply.OnCommand[state.BookChange]{Run: giveFirstBook, IsNew: true, Class: apply.Housekeeping},
+			command.BookTake: apply.OnCommand[state.BookLink]{Run: linkEntry, IsNew: true, Class: apply.Housekeeping},
+		},
+		Ops:   apply.Ops{op.BookChanged: apply.OnOp[state.BookChange]{Thin: op.Later, FromSite: takeBook}},
+		Again: apply.Resenders{bookRef: bookAgain},
+		Hooks: func(on *apply.Hooks) {
+			on.UnitDeleted.Do(endLink)
+			on.PersonErased.Do(endLink)
+		},
+	}
+}
+
+func checkBookChange(x state.BookChange) error {
+	if len(x.People) > state.MaxBookChange {
+		return refuse.Bad("too_many_people", "at most %d people at once", state.MaxBookChange)
+	}
+	for _, e := range x.People {
+		if err := e.Check(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func tellBook(c *apply.Change, x state.BookChange) error {
+	f, follows := kv.Get[state.BookFollower](c, state.BookFollowersKey().Site(x.Site))
+	if p := c.PeerOf(x.Site); !follows || !p.Enrolled() || p.Parent != c.Self().Number {
+		return refuse.Missing("peer_unknown", "site %d is no township that a join code has founded", x.Site)
+	}
+	if err := checkBookChange(x); err != nil {
+		return err
+	}
+	for _, e := range x.People {
+		c.Save(state.BookToldKey(f.Site, e.Contact.Unit), f.Mark(e))
+	}
+	o := op.Op{ID: c.OwnOpID(bookRef, f.Site), Type: op.BookChanged, Precedence: uint8(fusion.Routine)}
+	c.Send(ledger.Letter{Op: o, About: bookRef + " " + o.ID.String(), Stays: true}, state.BookChange{People: x.People},
+		[]fusion.Site{f.Site})
+	return nil
+}
+
+// bookAgain has all entries told anew to a township that was restored.
+func bookAgain(c *apply.Change, dest fusion.Site, _ string) {
+	if k := state.BookFollowersKey().Site(dest); kv.Has(c, k) {
+		c.Save(k, state.BookFollower{Site: dest, Round: c.Cmd.HLC})
+	}
+}
+
+func takeBook(c *apply.Change, x state.BookChange, o *op.Op, _ uint64) error {
+	switch {
+	case !state.IsUpgraded(c):
+		return state.ErrNeedsUpgrade
+	case o.Origin != c.Place().Parent:
+		return fusion.E(fusion.NotAllowed, "not_above", "site %d isn't the parent of this one", o.Origin)
+	}
+	x.Site = o.Origin
+	return giveBook(c, x, o.HLC)
+}
+
+// giveFirstBook stores what came with the join code, which is older than any op.
+func giveFirstBook(c *apply.Change, x state.BookChange) error { return giveBook(c, x, 0) }
+
+func giveBook(c *apply.Change, x state.BookChange, version uint64) error {
+	if err := checkBookChange(x); err != nil {
+		return err
+	}
+	for _, e := range x.People {
+		k := state.BookLinksKey(x.Site).Number(e.Contact.Unit)
+		if l, _ := kv.Get[state.BookLink](c, k); !l.Ended && version >= l.Version {
+			l.County, l.Entry, l.Given, l.Version = x.Site, e.Contact.Unit, e, version
+			c.Save(k, l)
+		}
+	}
+	c.Save(state.BookGivenKey(), c.Cmd.HLC)
+	return nil
+}
+
+// linkEntry notes which state of an entry the other commands of its batch have taken over, and for whom.
+func linkEntry(c *apply.Change, x state.BookLink) error {
+	k := state.BookLinksKey(x.County).Number(x.Entry)
+	l, there := kv.Get[state.BookLink](c, k)
+	if !there || l.Ended || (l.Unit != 0 && l.Unit != x.Unit) {
+		return refuse.Conflict("revision_conflict", "entry %s has no link, or another one", x.Entry)
+	}
+	l.Unit, l.Taken = x.Unit, x.Taken
+	c.Save(k, l)
+	c.Save(state.BookLinkOfKey(l.Unit), []byte(k))
+	return nil
+}
+
+// endLink keeps nothing of a person, but that the county's entry mustn't bring them back.
+func endLink(c *apply.Change, unit fusion.Number) {
+	for _, same := range state.SamePerson(c, unit) {
+		if k, linked := kv.Get[[]byte](c, state.BookLinkOfKey(same)); linked {
+			l, _ := kv.Get[state.BookLink](c, kv.Key(k))
+			c.Save(kv.Key(k), state.BookLink{County: l.County, Entry: l.Entry, Ended: true})
+			c.Delete(state.BookLinkOfKey(same))
+		}
+	}
+}
