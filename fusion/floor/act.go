@@ -21,6 +21,7 @@ func (m *Machine) requested() Holding {
 	return Holding{
 		Site: site, Seat: m.in.Seat, Unit: unit, Group: m.seat.legs[m.seat.legIndex(m.in.Seat)].Group, Burst: m.in.Burst,
 		Precedence: m.reqRank.precedence, Emergency: m.reqRank.emergency, BreakIn: m.reqRank.breakIn, Since: m.now,
+		Yields: m.reqRank.yields,
 	}
 }
 

@@ -59,6 +59,7 @@ type Input struct {
 	// Request, BreakIn, EmergencyRaise, Carry; careful: the zero value is FlashOverride.
 	Precedence fusion.Precedence
 	Emergency  bool      // Request, Carry
+	Yields     bool      // Request, Carry, Meet: the burst gives way to anybody who presses a key
 	Since      time.Time // Carry: when the burst began; zero: unknown
 	// Request, BreakIn, EmergencyRaise, Carry: the burst that the unit wants to continue. It was talking on
 	// another leg when that leg's node was lost.

@@ -85,6 +85,7 @@ type Holding struct {
 	Precedence fusion.Precedence
 	Emergency  bool
 	BreakIn    bool
+	Yields     bool        // it gives way to anybody who presses a key
 	Site       fusion.Site // the site that granted it, if another one
 	Since      time.Time   // when it was granted
 }
@@ -220,6 +221,7 @@ func (m *Machine) computeRank() {
 	// A unit's open emergency marks all its requests, unless several people share the leg.
 	m.reqRank = rank{
 		emergency:  m.in.Emergency || m.in.Kind == EmergencyRaise || (!m.seat.Shared && m.hasEmergency(m.seat)),
+		yields:     m.in.Yields,
 		breakIn:    m.in.Kind == BreakIn && m.seat.Dispatcher,
 		precedence: m.in.Precedence,
 		user:       m.seat.Priority,

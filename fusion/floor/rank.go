@@ -6,6 +6,7 @@ import "github.com/guantong-net/guantong/fusion"
 // arrival decides, which is kept elsewhere.
 type rank struct {
 	emergency  bool
+	yields     bool
 	breakIn    bool
 	precedence fusion.Precedence
 	user       uint8
@@ -17,6 +18,8 @@ func (a rank) above(b rank) (Level, bool) {
 	switch {
 	case a.emergency != b.emergency:
 		return ByEmergency, a.emergency
+	case a.yields != b.yields:
+		return ByBreakIn, b.yields
 	case a.breakIn != b.breakIn:
 		return ByBreakIn, a.breakIn
 	case a.precedence != b.precedence:
@@ -27,13 +30,16 @@ func (a rank) above(b rank) (Level, bool) {
 	return ByGroup, a.group > b.group
 }
 
+// displaces reports whether a request of rank a interrupts a talker of rank b at once, whatever the settings are.
+func (a rank) displaces(b rank) bool { return !b.emergency && (a.emergency || (b.yields && !a.yields)) }
+
 // preempts reports whether a request of rank a interrupts a talker of rank b.
 func (c *Config) preempts(a, b rank) bool {
 	level, above := a.above(b)
 	switch {
 	case !above:
 		return false
-	case level == ByEmergency:
+	case a.displaces(b):
 		return true
 	case level > c.PreemptBy: // a greater level is a weaker criterion: this one only orders the queue
 		return false
@@ -66,14 +72,16 @@ func (m *Machine) preempts(a rank) bool {
 }
 
 // Outranks decides between two bursts that were both granted, at two sites or in two groups that are being
-// patched: emergency, then precedence, then the group's home site, then the lower site number, then the lower
-// burst ID. Everybody who knows both bursts comes to the same result. The loser is revoked; its recording is
-// kept.
+// patched: emergency, then the one that doesn't yield, then precedence, then the group's home site, then the lower
+// site number, then the lower burst ID. Everybody who knows both bursts comes to the same result. The loser is
+// revoked; its recording is kept.
 func Outranks(a, b Holding, home fusion.Site) bool {
 	sa, sb := a.site(), b.site()
 	switch {
 	case a.Emergency != b.Emergency:
 		return a.Emergency
+	case a.Yields != b.Yields:
+		return b.Yields
 	case a.Precedence != b.Precedence:
 		return a.Precedence.Above(b.Precedence)
 	case (sa == home) != (sb == home):

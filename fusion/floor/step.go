@@ -37,9 +37,9 @@ var (
 		func(m *Machine) bool { return m.cfg.DenyAlone && !m.reqRank.emergency && m.countOthers(m.seat) == 0 })
 	duringBroadcast = cond("a broadcast is on the air",
 		func(m *Machine) bool { return m.cfg.Kind == Broadcast && !m.reqRank.emergency && !m.reqRank.breakIn })
-	isEmergency       = cond("is an emergency", func(m *Machine) bool { return m.reqRank.emergency })
-	emergencyPreempts = cond("is an emergency, the talker is not",
-		func(m *Machine) bool { return m.reqRank.emergency && !m.hold.rank.emergency })
+	isEmergency    = cond("is an emergency", func(m *Machine) bool { return m.reqRank.emergency })
+	preemptsAtOnce = cond("is an emergency, the talker is not; or the talker yields",
+		func(m *Machine) bool { return m.reqRank.displaces(m.hold.rank) })
 	firstEmergency = cond("is an emergency, none waits",
 		func(m *Machine) bool { return m.reqRank.emergency && !m.waitingEmergency(m.seat) })
 	preempting = cond("pre-empts the talker", func(m *Machine) bool { return m.preempts(m.reqRank) })

@@ -86,7 +86,7 @@ func requestRows() []row {
 		{in: in{Idle}, on: on{Request, BreakIn}, when: alone, do: do{deny(OnlyOneParticipant)}, stays: true, clause: "6.3.4.3.3"},
 		{in: in{Idle}, on: requests, do: do{grant}, to: Taken, clause: "6.3.4.3.3"},
 
-		{in: in{Taken}, on: requests, when: emergencyPreempts,
+		{in: in{Taken}, on: requests, when: preemptsAtOnce,
 			do: do{revokeAtOnce(BurstPreempted, Preempted), grant, tellPositions}, to: Taken, clause: "6.3.4.4.7"},
 		{in: in{PendingRevoke}, on: requests, when: firstEmergency,
 			do: do{revokeAtOnce(BurstPreempted, Preempted), grant, tellPositions}, to: Taken, clause: "6.3.4.4.7"},

@@ -41,6 +41,7 @@ func (s *seat) update(info seatInfo) {
 	s.opt = JoinOptions{
 		Name: info.Name, Via: info.Via, Terminal: info.Terminal, MayTalk: info.MayTalk, MayEmergency: info.MayEmergency,
 		Priority: info.Priority, Dispatcher: info.Dispatcher, Monitor: info.Monitor, Site: info.Site, Net: info.Net,
+		Yields: info.Yields,
 	}
 	s.talkerName = info.TalkerName
 	s.deaf, s.siteListeners = info.Deaf, info.Hearing
@@ -52,7 +53,7 @@ func (s *seat) describe() seatInfo {
 	return seatInfo{
 		ID: s.id, Talk: s.talk, Unit: s.unit(), Name: o.Name, Via: o.Via, Terminal: o.Terminal, Priority: o.Priority, MayTalk: o.MayTalk,
 		MayEmergency: o.MayEmergency, Dispatcher: o.Dispatcher, Monitor: o.Monitor, Deaf: !s.canHear(), Site: o.Site,
-		Hearing: s.siteListeners, TalkerName: s.talkerName, Net: o.Net,
+		Hearing: s.siteListeners, TalkerName: s.talkerName, Net: o.Net, Yields: o.Yields,
 	}
 }
 
@@ -185,7 +186,7 @@ func (x *Exchange) resendHolder(node string, info seatInfo) {
 
 // adoptBurst takes over a burst that another node has on the air. Its talker needs no second grant.
 func (r *room) adoptBurst(s *seat, in floorRequest) {
-	outs := slices.Clone(r.floor.Handle(time.Now(), in.toInput(time.Now())))
+	outs := slices.Clone(r.decide(time.Now(), in.toInput(time.Now())))
 	outs = slices.DeleteFunc(outs, func(o floor.Output) bool { return o.Type == floor.FloorGranted && o.To == s.id })
 	r.applyOutputs(outs)
 	r.resetTimer()
@@ -216,7 +217,7 @@ func (r *room) becomeArbiter(a Arbiter) {
 		r.floor.Missing(r.lost.burst, r.lost.talker)
 	}
 	var outs []floor.Output
-	feed := func(in floor.Input) { outs = append(outs, r.floor.Handle(now, in)...) }
+	feed := func(in floor.Input) { outs = append(outs, r.decide(now, in)...) }
 	for _, s := range r.joined {
 		feed(floor.Input{Kind: floor.Join, Seat: s.id, Who: s.participant()})
 	}

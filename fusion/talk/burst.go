@@ -62,6 +62,7 @@ func (r *room) startBurst(o floor.Output, grantNumber uint64) {
 	info := voice.Info{
 		Burst: o.Burst, Talk: s.talk, Talker: s.unit(), Name: s.name(), Site: s.opt.Site, Net: s.opt.Net,
 		Precedence: o.Precedence, Emergency: o.Emergency, Exercise: s.exercise(), From: s.opt.Site, Hops: s.speaker.Hops,
+		Yields: s.opt.Yields,
 	}
 	if s.representsSite() && s.speaker.Burst == o.Burst { // use what that site has said about its talker
 		info.Exercise, info.Site = s.speaker.Exercise, cmp.Or(s.speaker.Site, s.opt.Site)

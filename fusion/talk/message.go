@@ -53,6 +53,7 @@ type seatInfo struct {
 	Hearing      int           `cbor:"14,keyasint,omitempty"` // how many hear there
 	TalkerName   string        `cbor:"15,keyasint,omitempty"` // the present talker's name
 	Net          string        `cbor:"16,keyasint,omitempty"` // the radio net that the seat represents
+	Yields       bool          `cbor:"17,keyasint,omitempty"`
 }
 
 // inventory tells the arbiter about all seats and bursts of a node.
@@ -143,6 +144,7 @@ type burstStart struct {
 	Net        string            `cbor:"16,keyasint,omitempty"`
 	From       fusion.Site       `cbor:"17,keyasint,omitempty"`
 	Hops       uint8             `cbor:"18,keyasint,omitempty"`
+	Yields     bool              `cbor:"19,keyasint,omitempty"`
 }
 
 // burstEnd is the end of a burst. Without Cut its last packets may still come.

@@ -66,7 +66,8 @@ func (burst *liveBurst) startMessage() *burstStart {
 	return &burstStart{
 		Burst: i.Burst, Talk: burst.talker.talk, Seat: burst.talker.id, Terminal: burst.talker.opt.Terminal,
 		Talker: i.Talker, Name: i.Name, Precedence: i.Precedence, Emergency: i.Emergency, Exercise: i.Exercise,
-		Codec: burst.stream.Source(), Press: burst.press, Turn: burst.grantNumber, Age: time.Since(burst.start).Milliseconds(),
+		Yields: i.Yields,
+		Codec:  burst.stream.Source(), Press: burst.press, Turn: burst.grantNumber, Age: time.Since(burst.start).Milliseconds(),
 		Via: burst.talker.opt.Via, Site: i.Site, Net: i.Net, From: i.From, Hops: i.Hops,
 	}
 }
@@ -109,7 +110,7 @@ func (r *room) startRemoteBurst(node string, b burstStart) {
 	}
 	info := voice.Info{
 		Burst: b.Burst, Talk: b.Talk, Talker: b.Talker, Name: b.Name, Precedence: b.Precedence,
-		Emergency: b.Emergency, Exercise: b.Exercise, Site: b.Site, Net: b.Net, From: b.From, Hops: b.Hops,
+		Emergency: b.Emergency, Exercise: b.Exercise, Site: b.Site, Net: b.Net, From: b.From, Hops: b.Hops, Yields: b.Yields,
 	}
 	age := min(max(time.Duration(b.Age)*time.Millisecond, 0), time.Hour)
 	burst := r.openBurst(s, info, b.Codec, node, time.Now().Add(-age))

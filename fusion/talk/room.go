@@ -134,8 +134,16 @@ func (r *room) handle(in floor.Input) {
 		r.passToArbiter(in)
 		return
 	}
-	r.applyOutputs(slices.Clone(r.floor.Handle(time.Now(), in)))
+	r.applyOutputs(slices.Clone(r.decide(time.Now(), in)))
 	r.resetTimer()
+}
+
+// decide gives the floor an input. A site's seat yields only for some of its talkers, so each input says that anew.
+func (r *room) decide(now time.Time, in floor.Input) []floor.Output {
+	if s := r.seats[in.Seat]; s != nil {
+		in.Yields = s.opt.Yields
+	}
+	return r.floor.Handle(now, in)
 }
 
 // applyOutputs carries out what the floor says, here or at the nodes concerned.

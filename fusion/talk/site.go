@@ -27,6 +27,7 @@ type Speaker struct {
 	Name       string
 	Precedence fusion.Precedence
 	Emergency  bool
+	Yields     bool // see JoinOptions
 	Exercise   string
 	Net        string      // the radio net that the talker uses there
 	Site       fusion.Site // the talker's site if the neighbour only passes the burst on, else 0
@@ -80,7 +81,7 @@ func (s *seat) Meet(p Speaker) {
 	if s.left || r.floor == nil || !s.representsSite() {
 		return
 	}
-	s.speaker, s.opt.Name, s.opt.Net = p, p.Name, p.Net
+	s.speaker, s.opt.Name, s.opt.Net, s.opt.Yields = p, p.Name, p.Net, p.Yields
 	in := floor.Input{Kind: floor.Meet, Seat: s.id, Unit: p.Unit, Burst: p.Burst, Precedence: p.Precedence,
 		Emergency: p.Emergency, Site: p.Site}
 	info := s.describe()

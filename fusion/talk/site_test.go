@@ -197,3 +197,36 @@ func TestAnotherSitesTalkerIsHeardEverywhereWhenAnotherLinkTakesOver(t *testing.
 		})
 	}
 }
+
+func TestAYieldingTalkerGivesWayToAnyKeyAtOnce(t *testing.T) {
+	for _, arbiter := range []string{"n1", "n2"} {
+		bubble.Test(t, func(t *testing.T) {
+			site := newTestSite(t, "n1", "n2")
+			defer site.close()
+			site.setArbiter(arbiter, 1)
+			n1, n2 := site.nodes["n1"], site.nodes["n2"]
+			city, bob := newLeg(0), newLeg(10102)
+			citySeat := n1.join(t, groupA, city, talk.JoinOptions{Yields: true})
+			bobSeat := n2.join(t, groupA, bob, talk.JoinOptions{})
+			other, _ := n2.joinSite(t, 2)
+			press := func(s talk.Seat, l *leg, p fusion.Precedence, want talk.Kind) {
+				t.Helper()
+				settle()
+				s.Request(talk.Request{ID: n1.newID(), Precedence: p})
+				if settle(); l.last().Kind != want {
+					t.Errorf("%s: told %v, want %s", arbiter, l.kinds(), want)
+				}
+			}
+			press(citySeat, city, fusion.Flash, talk.Granted)
+			if info, _ := other.lastOnAir(); !info.Yields {
+				t.Errorf("%s: the other site is shown %+v", arbiter, info)
+			}
+			press(bobSeat, bob, fusion.Routine, talk.Granted)
+			press(citySeat, city, fusion.Flash, talk.Queued)
+			bobSeat.Release()
+			if settle(); city.last().Kind != talk.Granted || slices.Contains(bob.kinds(), talk.Queued) {
+				t.Errorf("%s: told %v and %v", arbiter, city.kinds(), bob.kinds())
+			}
+		})
+	}
+}

@@ -19,6 +19,7 @@ type JoinOptions struct {
 	Priority     uint8 // the unit's priority in the group
 	Dispatcher   bool  // may break in (强插)
 	Monitor      bool  // hears unlisted (监听)
+	Yields       bool  // its speech gives way to anybody who presses a key
 
 	// Gateway is the gateway behind which the leg's listeners are, if they are outside. See Deps.Admits.
 	Gateway string

@@ -27,6 +27,7 @@ type Info struct {
 	Name       string            // the talker's name, as it is shown
 	Precedence fusion.Precedence // that of the request
 	Emergency  bool
+	Yields     bool        // the talker gives way to anybody who presses a key
 	Exercise   string      // the exercise (演练), or empty
 	Site       fusion.Site // the talker's site; 0: this one
 	From       fusion.Site // the neighbour that it came from; 0: none

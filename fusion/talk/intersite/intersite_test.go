@@ -114,6 +114,33 @@ func TestAnEmergencyTakesTheFloorAtBothSites(t *testing.T) {
 	})
 }
 
+func TestAYieldingTalkerAtTheHomeSiteGivesWayToAKeyAtTheOther(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		a, b, _ := pair(t, satellite(), 0)
+		city, userB := a.user(1), b.user(1)
+		city.seat.Leave()
+		var err error
+		opt := talk.JoinOptions{MayTalk: true, Yields: true}
+		if city.seat, err = a.exchange.Join(t.Context(), fusion.GroupTalk(shared), city.listener, opt); err != nil {
+			t.Fatal(err)
+		}
+		speech := city.press(fusion.Routine, false)
+		city.say(100)
+		answer := userB.press(fusion.Routine, false)
+		synctest.Wait()
+		if _, ok := userB.wasTold(talk.Granted, answer); !ok || len(userB.heard(speech)) == 0 {
+			t.Fatalf("no grant at once: %+v", userB.indications)
+		}
+		defer city.sayInBackground(50)()
+		userB.say(100)
+		if _, ok := city.wasTold(talk.Revoked, speech); !ok || len(city.heard(answer)) < 50 {
+			t.Errorf("%+v, %d packets", city.indications, len(city.heard(answer)))
+		}
+		userB.seat.Release()
+		time.Sleep(2 * time.Second)
+	})
+}
+
 func TestALinkThatDiesFreesTheFloorAndOneThatReturnsIsJoinedLate(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		a, b, link := pair(t, wired(), 0)

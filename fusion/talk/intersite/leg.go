@@ -143,7 +143,8 @@ func (g *leg) updateState(cause string) {
 			st.Talk = &burstState{
 				Burst: g.current.Burst, Stream: stream, Unit: g.current.Talker, Name: label(g.current.Name),
 				Precedence: g.current.Precedence, Emergency: g.current.Emergency, Exercise: label(g.current.Exercise),
-				Site: g.current.Site, Net: label(g.current.Net), Hops: g.current.Hops,
+				Yields: g.current.Yields,
+				Site:   g.current.Site, Net: label(g.current.Net), Hops: g.current.Hops,
 			}
 		}
 	}
@@ -242,7 +243,8 @@ func (g *leg) handleState(st groupState, now time.Time) {
 		burst.Unit = 0 // a site may name only its own units. Forwarded talkers are shown by name and site
 	}
 	g.speaker = talk.Speaker{Burst: burst.Burst, Unit: burst.Unit, Name: burst.Name, Precedence: burst.Precedence,
-		Emergency: burst.Emergency, Exercise: burst.Exercise, Site: site, Net: burst.Net, Hops: burst.Hops + 1}
+		Emergency: burst.Emergency, Exercise: burst.Exercise, Site: site, Net: burst.Net, Hops: burst.Hops + 1,
+		Yields: burst.Yields}
 	mustRequest := g.guest.Says(floor.Holding{Burst: burst.Burst, Unit: burst.Unit, Precedence: burst.Precedence,
 		Emergency: burst.Emergency, Site: site})
 	g.session.in.begin(g, burst.Stream, burst.Burst)

@@ -85,6 +85,8 @@ type burstState struct {
 	// The radio net that it came from, so that no other site's gateway sends it back there.
 	Net  string `cbor:"9,keyasint,omitempty"`
 	Hops uint8  `cbor:"10,keyasint,omitempty"` // how many links it crossed before this one
+
+	Yields bool `cbor:"11,keyasint,omitempty"` // see talk.JoinOptions
 }
 
 type ack struct {
