@@ -110,6 +110,8 @@ func (h *health) arrive(announced Codec, head []byte, now time.Time) {
 	}
 	if hasOtherCodec(announced, head) {
 		h.foreign++
+	} else if len(head) > 0 && head[0]&forbiddenBit != 0 { // noise looks like the other codec now and then
+		h.foreign = 0
 	}
 }
 

@@ -35,6 +35,7 @@ const (
 	h264RefMask  = 0x60 // nal_ref_idc
 	h265TypeMask = 0x3f
 	h265TIDMask  = 0x07 // the temporal sub-layer, plus 1
+	forbiddenBit = 0x80 // never set in H.264 or H.265
 	fuStartBit   = 0x80 // the first fragment of a unit
 )
 

@@ -1,6 +1,7 @@
 package camera_test
 
 import (
+	"math/rand/v2"
 	"strings"
 	"testing"
 	"time"
@@ -16,6 +17,16 @@ var deadPaths = []struct {
 }{
 	{"silence", transports.FaultNoStream, "nothing comes", func(*testing.T, sender, int, int) {}},
 	{"noise", transports.FaultNoPictures, "what it sends cannot be read", func(_ *testing.T, far sender, _, at int) { far.noise(at) }},
+	{"random units", transports.FaultNoPictures, "what it sends cannot be read", func(_ *testing.T, far sender, n, at int) {
+		random := rand.NewChaCha8([32]byte{byte(n), byte(n >> 8)})
+		for range 10 {
+			unit := make([]byte, 60)
+			_, _ = random.Read(unit)
+			if unit[0]&0x1f < 24 { // the doors' senders refuse the types of RTP
+				far.pictures(at, join([][]byte{unit}))
+			}
+		}
+	}},
 	{"only sound", transports.FaultOnlySound, "it sends only sound", func(_ *testing.T, far sender, _, at int) { far.sound(at) }},
 	{"no key frame", transports.FaultNoKeyFrame, "it sends, but no key frame", func(t *testing.T, far sender, n, at int) {
 		f := filmOf(t, video.H264, withIDR)

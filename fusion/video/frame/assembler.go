@@ -2,6 +2,7 @@ package frame
 
 import (
 	"bytes"
+	"slices"
 
 	"github.com/guantong-net/guantong/fusion/video"
 )
@@ -19,9 +20,9 @@ const (
 
 // roleOf reads a unit's header and the octet after it (ITU-T H.264 §7.4.1.2.3, H.265 §7.4.2.4.4).
 func roleOf(c video.Codec, unit []byte) role {
-	const forbiddenBit, firstSliceBit = 0x80, 0x80
+	const firstSliceBit = 0x80
 	head, _, _ := layout(c)
-	if len(unit) < head || unit[0]&forbiddenBit != 0 {
+	if len(unit) < head || isNoise(unit) {
 		return useless
 	}
 	kind := kindOf(c, unit)
@@ -59,6 +60,7 @@ const (
 // the next one begins.
 type assembler struct {
 	sets      parameterSets
+	sieve     sieve
 	onPicture func(Picture)
 	onLoss    func()
 
@@ -202,7 +204,7 @@ func (a *assembler) build(data []byte) (pic Picture, ok bool) {
 	c := a.sets.codec
 	var first, newSets []byte
 	var units [][]byte
-	for unit := range Units(data) {
+	for _, unit := range a.sieve.sift(&a.sets, slices.Collect(Units(data))) {
 		switch r := roleOf(c, unit); {
 		case r == useless, r == delimiter:
 		case setSlot(c, unit) != noSlot:

@@ -57,6 +57,9 @@ func (f *Fitter) Keys() uint64 { return f.keys }
 // Losses returns how often pictures were left out because they were incomplete.
 func (f *Fitter) Losses() uint64 { return f.losses }
 
+// Garbled reports whether the stream has turned to noise, and no real picture has come since.
+func (f *Fitter) Garbled() bool { return f.pictures.sieve.owed > 0 }
+
 // Know takes parameter sets that came outside the stream.
 func (f *Fitter) Know(sets ...[]byte) {
 	for _, s := range sets {

@@ -60,13 +60,52 @@ func (s *parameterSets) learnSPS(unit []byte) (isNew bool) {
 	if bytes.Equal(s.sps, unit) {
 		return false
 	}
-	valid := s.codec == video.H264 && new(h264.SPS).Unmarshal(unit) == nil ||
-		s.codec == video.H265 && new(h265.SPS).Unmarshal(unit) == nil
+	valid := isPlausibleSPS(s.codec, unit)
 	if s.validSPS && !valid { // a stray one would spoil all further key frames
 		return false
 	}
 	s.sps, s.validSPS, s.newSPS = bytes.Clone(unit), valid, true
 	return true
+}
+
+// isPlausibleSPS reports whether a unit is a sequence parameter set that an encoder could have made. Many random
+// octets parse as one, but few have a real profile, level and size.
+func isPlausibleSPS(c video.Codec, unit []byte) bool {
+	const maxSide, maxExtraBits = 16384, 8
+	if roleOf(c, unit) != preface || setSlot(c, unit) != spsSlot || len(unit) > maxSet {
+		return false
+	}
+	hasSize := func(width, height int) bool { return min(width, height) > 0 && max(width, height) <= maxSide }
+	if c == video.H265 {
+		const lastProfile, lastChromaFormat = 11, 3
+		var sps h265.SPS
+		return sps.Unmarshal(unit) == nil && sps.ProfileTierLevel.GeneralProfileIdc <= lastProfile &&
+			sps.ProfileTierLevel.GeneralProfileSpace == 0 && sps.ChromaFormatIdc <= lastChromaFormat &&
+			sps.BitDepthLumaMinus8 <= maxExtraBits && hasSize(sps.Width(), sps.Height())
+	}
+	const lastLevel, reservedBits = 62, 0x03
+	profiles := []uint8{44, 66, 77, 88, 100, 110, 122, 244} // ITU-T H.264 annex A
+	var sps h264.SPS
+	return sps.Unmarshal(unit) == nil && slices.Contains(profiles, sps.ProfileIdc) && sps.LevelIdc <= lastLevel &&
+		unit[2]&reservedBits == 0 && sps.BitDepthLumaMinus8 <= maxExtraBits && hasSize(sps.Width(), sps.Height())
+}
+
+// explain reports whether the header of a picture's first slice parses, and refers to one of the sets (ITU-T H.264
+// §7.3.3, H.265 §7.3.6.1).
+func (s *parameterSets) explain(slice []byte) bool {
+	const lastH264Type = 9
+	head, _, _ := layout(s.codec)
+	at := 1
+	if s.codec == video.H264 {
+		kind, err := bits.ReadGolombUnsigned(slice[head:], &at)
+		if err != nil || kind > lastH264Type || (isKeyFrameUnit(s.codec, slice) && !s.isIntra(slice)) {
+			return false
+		}
+	} else if isKeyFrameUnit(s.codec, slice) {
+		at++ // no_output_of_prior_pics_flag
+	}
+	id, err := bits.ReadGolombUnsigned(slice[head:], &at)
+	return err == nil && slices.ContainsFunc(s.ppss, func(pps []byte) bool { return s.ppsID(pps) == id })
 }
 
 func (s *parameterSets) learnPPS(unit []byte) (isNew bool) {
