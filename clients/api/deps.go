@@ -212,17 +212,18 @@ type Deps struct {
 
 // Config says how clients are served. Defaults for zero members are in brackets.
 type Config struct {
-	Node       string
-	Version    string
-	Nodes      []string // URLs that clients may also go to, besides those that the nodes announce
-	Trunks     []string
-	Classes    []string              // classes of service for telephones
-	Telephones wire.TelephoneAddress // where telephones register
-	Emergency  emergency.Plan        // emergency numbers, which anybody may call
-	Kinds      wire.Kinds            // the names of bearers, gateways and handsets
-	DutyNumber string                // people telephone it when their device can't raise an alert
-	Signoff    plan.SignoffConfig    // what needs a second person
-	Handsets   []fusion.Number       // the units with a Beidou or satellite handset
+	Node             string
+	Version          string
+	Nodes            []string // URLs that clients may also go to, besides those that the nodes announce
+	Trunks           []string
+	ConferenceTrunks []string              // those of Trunks that lead to a conference system
+	Classes          []string              // classes of service for telephones
+	Telephones       wire.TelephoneAddress // where telephones register
+	Emergency        emergency.Plan        // emergency numbers, which anybody may call
+	Kinds            wire.Kinds            // the names of bearers, gateways and handsets
+	DutyNumber       string                // people telephone it when their device can't raise an alert
+	Signoff          plan.SignoffConfig    // what needs a second person
+	Handsets         []fusion.Number       // the units with a Beidou or satellite handset
 	// SatelliteNumbers are the telephone numbers of those handsets that can be called.
 	SatelliteNumbers map[fusion.Number][]string
 	MetricsToken     string        // for reading /metrics without a log-in

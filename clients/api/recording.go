@@ -43,9 +43,9 @@ func (s *recordingRoutes) subject() subject {
 			{pattern: "DELETE /video/sources/{id}/record", handler: s.forwarder.atSource(s.recordSource(false)),
 				right:   identity.TalkAnywhere,
 				summary: "Stop recording a source."},
-			{pattern: "GET /video/recordings", handler: answer(s.listRecordings), query: "source from to limit cursor",
+			{pattern: "GET /video/recordings", handler: answer(s.listRecordings), query: "source calls from to limit cursor",
 				summary: "The video recordings at all nodes of the site, the newest first. Each can be played as one " +
-					"file."},
+					"file. With `calls=1`, only those of video calls."},
 			{pattern: "GET /video/recordings/{source}/file",
 				handler: s.forwarder.atNode(download("video/mp4", s.recordingFile)),
 				timeout: downloadTimeout, query: "from to node",
@@ -125,6 +125,7 @@ func (s *recordingRoutes) listRecordings(r *http.Request) (wire.VideoRecordings,
 	q := query{r: r}
 	from, to := time.UnixMilli(q.integer("from")), time.UnixMilli(q.integer("to"))
 	before, limit := q.millis("cursor"), int(min(q.integer("limit"), maxRecordingsPerPage))
+	onlyCalls := q.flag("calls")
 	var onlySource fusion.ID
 	if q.text("source") != "" {
 		onlySource = q.id("source")
@@ -143,7 +144,7 @@ func (s *recordingRoutes) listRecordings(r *http.Request) (wire.VideoRecordings,
 	}
 	all := s.archive.recordedElsewhere(r, r.URL.Query())
 	for _, info := range seen {
-		if onlySource.IsZero() || info.ID == onlySource {
+		if (onlySource.IsZero() || info.ID == onlySource) && (!onlyCalls || info.Kind == video.Call) {
 			all.list = append(all.list, s.archive.recordedHere(info, from, to)...)
 		}
 	}

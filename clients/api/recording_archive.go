@@ -77,6 +77,7 @@ func (a *recordingArchive) recordedHere(info video.Info, from, to time.Time) (li
 	for _, span := range a.recordings.Spans(info.ID, from, to) {
 		x := wire.VideoRecording{
 			Source: info.ID, Name: info.Name, Folder: info.Folder, Groups: info.Groups, From: state.Millis(span.From.UnixMilli()), To: state.Millis(span.To.UnixMilli()), Size: span.Octets, Kept: span.Kept, Live: span.Live,
+			Talks: info.Talks,
 		}
 		if a.others != nil {
 			x.Node = a.node

@@ -75,6 +75,7 @@ func (s *Server) AuditReload(by, from string, r wire.Reload) {
 // Lines are the members of Config that a reload changes.
 type Lines struct {
 	Trunks, Classes  []string
+	ConferenceTrunks []string
 	Emergency        emergency.Plan
 	Handsets         []fusion.Number
 	SatelliteNumbers map[fusion.Number][]string
@@ -89,5 +90,5 @@ func (s *Server) lines() Lines {
 		return *l
 	}
 	c := &s.cfg
-	return Lines{c.Trunks, c.Classes, c.Emergency, c.Handsets, c.SatelliteNumbers, c.HandsetDevices}
+	return Lines{c.Trunks, c.Classes, c.ConferenceTrunks, c.Emergency, c.Handsets, c.SatelliteNumbers, c.HandsetDevices}
 }

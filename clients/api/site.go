@@ -69,7 +69,8 @@ func (s *siteDescriber) info() (wire.SiteInfo, error) {
 	info := wire.SiteInfo{Number: site.Number, Name: site.Name, Code: place.Code, Parent: place.Parent,
 		Exercise: site.Exercise, Version: s.version, Node: s.node,
 		Nodes: s.nodes.recent(), Trunks: s.lines().Trunks, Telephones: s.telephones,
-		Emergency: s.lines().Emergency, Incarnation: site.Incarnation,
+		ConferenceTrunks: s.lines().ConferenceTrunks,
+		Emergency:        s.lines().Emergency, Incarnation: site.Incarnation,
 		Kinds: &s.kinds, DutyNumber: s.dutyNumber, TeamHidden: !s.teamPlaces}
 	origin, _ := state.Find(s.record, (*state.View).Recovery, site.Incarnation) // how this incarnation began
 	switch origin.Kind {

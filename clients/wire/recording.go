@@ -16,6 +16,8 @@ type VideoRecording struct {
 	Size   int64           `json:"size"`             // bytes
 	Kept   bool            `json:"kept,omitempty"`   // protected from deletion by age
 	Live   bool            `json:"live,omitempty"`   // still being recorded
+	// Talks are the calls and groups that a video call has been in. Other sources have none.
+	Talks []fusion.Talk `json:"talks,omitempty"`
 	// Node is the node that has the recording and must play it. It is absent if the site has only one.
 	Node string `json:"node,omitempty"`
 	// Until is when the recording will be deleted by age. It may go earlier if space runs out. It is absent

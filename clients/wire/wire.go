@@ -67,6 +67,8 @@ type SiteInfo struct {
 	Node     string      `json:"node"`               // the node that answers
 	Nodes    []NodeInfo  `json:"nodes"`              // nodes to use if this one dies; this one comes first
 	Trunks   []string    `json:"trunks,omitempty"`   // the names of the telephone trunks
+	// ConferenceTrunks are those of Trunks that lead to a conference system.
+	ConferenceTrunks []string `json:"conference_trunks,omitempty"`
 	// Telephones is the address at which telephones register.
 	Telephones TelephoneAddress `json:"telephones"`
 	// Emergency maps all digits that reach an emergency number to that number. They lead outside even if the
@@ -292,6 +294,10 @@ type CallInfo struct {
 	Owner  fusion.Number `json:"owner,omitempty"` // the person whose mobile the system has dialled
 	// Away says why the other party doesn't hear now, one of: holding, silent.
 	Away string `json:"away,omitempty"`
+
+	// Keying says how a line in a talk group takes the floor, one of: star, voice, yielding.
+	Keying  string `json:"keying,omitempty"`
+	Returns bool   `json:"returns,omitempty"` // it goes back to By's desk when it is removed from its group
 
 	Answered state.Millis `json:"answered,omitempty"` // when it was answered; a hold doesn't change that
 	Trunk    string       `json:"trunk,omitempty"`    // the trunk by which it came in

@@ -112,7 +112,8 @@ func (s *server) apiConfig(metricsToken string) api.Config {
 		KeepMessages: s.cfg.Retention.Messages, KeepRecordings: s.cfg.Retention.Recordings,
 
 		Trunks: s.cfg.DialledTrunks(), Classes: s.cfg.Classes(), Telephones: s.telephony.telephoneAddress(),
-		Emergency: s.cfg.Emergencies(), DutyNumber: s.cfg.Alerts.DutyNumber, SatelliteNumbers: s.cfg.SatelliteNumbers(),
+		ConferenceTrunks: conferenceTrunks(s.cfg.Telephone.Trunks),
+		Emergency:        s.cfg.Emergencies(), DutyNumber: s.cfg.Alerts.DutyNumber, SatelliteNumbers: s.cfg.SatelliteNumbers(),
 		Handsets: s.cfg.HandsetUnits(), HandsetDevices: s.cfg.HandsetDevices(),
 		Mumble: s.apps.mumble.address(), TAK: s.apps.tak, StreamAddresses: s.equipment.streamAddresses,
 		Kinds: s.cfg.Program.AllKinds().Names(),

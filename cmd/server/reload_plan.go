@@ -112,5 +112,6 @@ func (s *equipment) useDevices(c config.Config) {
 	s.warnings.sender.SetTexters(s.texters())
 	s.warnings.gateways.caller.SetTrunks(c.WarningTrunks())
 	s.console.api.SetLines(api.Lines{Trunks: c.DialledTrunks(), Classes: c.Classes(), Emergency: c.Emergencies(),
-		Handsets: c.HandsetUnits(), SatelliteNumbers: c.SatelliteNumbers(), HandsetDevices: c.HandsetDevices()})
+		ConferenceTrunks: conferenceTrunks(c.Telephone.Trunks),
+		Handsets:         c.HandsetUnits(), SatelliteNumbers: c.SatelliteNumbers(), HandsetDevices: c.HandsetDevices()})
 }

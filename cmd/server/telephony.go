@@ -175,3 +175,13 @@ func (s *telephony) openVoicemail() {
 		},
 	})
 }
+
+// conferenceTrunks returns the names of the trunks that lead to a conference system.
+func conferenceTrunks(trunks []telephone.TrunkSettings) (names []string) {
+	for _, t := range trunks {
+		if t.Conference {
+			names = append(names, t.Name)
+		}
+	}
+	return names
+}

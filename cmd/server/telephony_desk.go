@@ -110,6 +110,7 @@ func callInfo(c switchboard.Call) wire.CallInfo {
 		Since: state.Millis(c.Since.UnixMilli()),
 		Cause: string(c.Cause), Exercise: c.Exercise, Owner: c.Owner, Away: string(c.Away),
 		Video: callVideo(c.Video), Answered: state.MillisOf(c.Answered), Trunk: c.From.Trunk,
+		Keying: string(c.Keying), Returns: c.Returns,
 	}
 }
 

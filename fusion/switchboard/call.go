@@ -51,6 +51,9 @@ type Call struct {
 
 	Away Away `json:",omitempty"` // why the other party doesn't hear now
 
+	Keying  Keying `json:",omitempty"` // how its line takes the floor of Group
+	Returns bool   `json:",omitempty"` // a dispatcher has brought it into Group, and gets it back from there
+
 	Video Video `json:",omitzero"`
 
 	consoleGone bool // its dispatcher's console was closed before the call ended
@@ -167,6 +170,8 @@ type party struct {
 	answered bool
 	gone     bool
 	trunk    string // by which it was dialled
+	away     Away   // as the line has said
+	holds    bool   // the far end has put us on hold
 
 	forwardedFrom fusion.Number // the telephone that was forwarded to this line, for a waiting call
 }
@@ -187,6 +192,20 @@ func (c *liveCall) parties() (list []*party) {
 		}
 	}
 	return list
+}
+
+// whyAway says why the far end of the call doesn't hear now.
+func (c *liveCall) whyAway() Away {
+	for _, p := range []*party{c.calling, c.called} {
+		switch {
+		case p == nil:
+		case p.away != "":
+			return p.away
+		case p.holds:
+			return AwayHolding
+		}
+	}
+	return ""
 }
 
 // needsLine reports whether the call depends on a line of this node. Lines that only ring for it don't count.

@@ -103,6 +103,7 @@ func (s *Switchboard) newConsoleCall(by User, req CallRequest) *liveCall {
 	c.Exercise = s.exerciseOf(req)
 	c.personal, c.Owner = req.Personal, req.Owner
 	c.rollCall, c.invited = req.RollCall, req.invites(by)
+	c.Returns = req.Group != 0 && !req.RollCall && c.hasDispatcher()
 	if req.Video {
 		c.Video.State = VideoOffered
 	}
@@ -329,6 +330,7 @@ func (s *Switchboard) Admit(id fusion.ID, by User, group fusion.Number) error {
 			c.By, c.ByUnit = by.Name, by.Unit
 		}
 		s.keepOnlyLine(c, p, "admitted")
+		c.Returns = c.hasDispatcher()
 		s.setStatus(c, StatusAnswered) // so nobody else answers it meanwhile
 		phase := c.phase
 		s.background(func(ctx context.Context) {
@@ -367,6 +369,7 @@ func (s *Switchboard) keepOnlyLine(c *liveCall, p *party, cause string) {
 	c.calling = p // from now on it counts as the caller
 	c.called, c.ringing = nil, nil
 	c.Group, c.returnTo = 0, 0
+	c.Keying, c.Returns = OwnKey, false
 	s.closeTalk(c, cause)
 }
 
@@ -397,15 +400,45 @@ func (s *Switchboard) farLine(c *liveCall) *party {
 	return nil
 }
 
-// Dismiss removes a call from the group that it was let into, and ends it.
-func (s *Switchboard) Dismiss(id fusion.ID) error {
+// hasDispatcher reports whether a person has placed or taken the call.
+func (c *liveCall) hasDispatcher() bool { return c.ByUnit != 0 && c.By != "system" }
+
+// Dismiss removes a call from its group. It goes back to the dispatcher who brought it there, and otherwise ends.
+func (s *Switchboard) Dismiss(id fusion.ID, by User) error {
 	return s.withCall(id, func(c *liveCall) error {
 		if c.Status != StatusInGroup {
 			return fusion.E(fusion.Conflict, "call_state", "the call is %s", c.Status)
 		}
-		s.finish(c, Normal)
+		if p := s.farLine(c); c.Returns && p != nil && p.seat != nil {
+			s.returnToDesk(c, p, by)
+		} else {
+			s.finish(c, Normal)
+		}
 		return nil
 	})
+}
+
+// returnToDesk connects a line with its dispatcher again. If a colleague has removed it, it waits on hold, so that no
+// microphone opens unasked. If its dispatcher has left, the colleague gets it.
+func (s *Switchboard) returnToDesk(c *liveCall, p *party, by User) {
+	shown := c.Video.Shown
+	c.ID, c.Started = s.restartWithNewID(c), time.Now()
+	c.Video.Shown, c.invited = shown, false
+	s.keepOnlyLine(c, p, "dismissed")
+	if placed := c.From.Unit == c.ByUnit; placed {
+		c.calling, c.called = nil, p
+	}
+	if by.Unit != 0 && !s.deps.Directory.Online(c.ByUnit) {
+		if c.called != nil { // the call would end for lack of its caller's console
+			c.From = Caller{Unit: by.Unit, Name: s.deps.Directory.Name(by.Unit)}
+		}
+		c.By, c.ByUnit = by.Name, by.Unit
+	}
+	if c.By == by.Name {
+		s.bridge(c)
+	} else {
+		s.bridgeAs(c, StatusHeld)
+	}
 }
 
 // TransferTo is the destination of a transfer: a unit, a position, or digits by a trunk.

@@ -130,9 +130,12 @@ func (s *Switchboard) intoGroup(c *liveCall, p *party, group fusion.Number, opt 
 	if p.gone || c.Status == StatusEnded {
 		return
 	}
-	tone, duplex := GroupJoined, s.deps.Directory.Duplex(group)
-	if duplex {
-		tone = ConferenceJoined
+	tone, keying, duplex := GroupJoined, keyingOf(p.line), s.deps.Directory.Duplex(group)
+	switch {
+	case duplex:
+		tone, keying = ConferenceJoined, OwnKey
+	case keying == Yielding:
+		tone, opt.Yields = Silence, true // the prompt would tell a whole conference to press *
 	}
 	if c.emergency == nil {
 		opt.Gateway = p.line.Caller().Trunk // keeps an exercise's speech off a trunk that takes no part
@@ -143,7 +146,7 @@ func (s *Switchboard) intoGroup(c *liveCall, p *party, group fusion.Number, opt 
 	}
 	s.nextPhase(c)
 	p.answered = true
-	c.Group = group
+	c.Group, c.Keying = group, keying
 	c.returnTo = 0
 	if c.Answered.IsZero() {
 		c.Answered = time.Now()
@@ -490,7 +493,9 @@ func (s *Switchboard) connect(p *party) {
 }
 
 // bridge connects a call's lines, and the console that serves it, in one conversation.
-func (s *Switchboard) bridge(c *liveCall) {
+func (s *Switchboard) bridge(c *liveCall) { s.bridgeAs(c, StatusAnswered) }
+
+func (s *Switchboard) bridgeAs(c *liveCall, status Status) {
 	s.nextPhase(c)
 	s.releaseReferrer(c)
 	c.returnTo = 0
@@ -505,7 +510,7 @@ func (s *Switchboard) bridge(c *liveCall) {
 	if c.Answered.IsZero() {
 		c.Answered = time.Now()
 	}
-	s.setStatus(c, StatusAnswered)
+	s.setStatus(c, status)
 	for _, p := range c.parties() {
 		s.answerAndSeat(c, p)
 	}
@@ -564,7 +569,11 @@ func (s *Switchboard) seatInCall(c *liveCall, p *party) {
 // Held implements LineEvents. While the far end has us on hold, it hears nothing and loses the floor.
 func (s *Switchboard) Held(line Line, held bool) {
 	s.locked(func() {
-		if p := s.lines[line]; p != nil && p.seat != nil {
+		p := s.lines[line]
+		if p == nil {
+			return
+		}
+		if p.holds = held; p.seat != nil {
 			p.seat.Hold(held)
 			if p.call.robot != nil {
 				p.call.robot.Held(held)

@@ -89,6 +89,30 @@ type Line interface {
 // key, since the noise of an open microphone would silence it.
 type HalfDuplexLine interface{ HalfDuplex() }
 
+// Keying is how the far end of a line takes the floor in a talk group.
+type Keying string
+
+// The ways to take the floor.
+const (
+	OwnKey   Keying = ""         // by a talk key of its own, or there is no floor
+	StarKey  Keying = "star"     // by the keys * and #
+	ByVoice  Keying = "voice"    // by speaking
+	Yielding Keying = "yielding" // by speaking, and only until somebody presses a key: it may never fall silent
+)
+
+// KeyingLine is a Line whose far end may talk without the keys * and #.
+type KeyingLine interface{ Keying() Keying }
+
+func keyingOf(line Line) Keying {
+	switch l := line.(type) {
+	case KeyingLine:
+		return l.Keying()
+	case HalfDuplexLine:
+		return OwnKey
+	}
+	return StarKey
+}
+
 // Carrier is implemented by a Line that another node can take over when this one fails.
 type Carrier interface {
 	// Carry returns what Deps.TakeUp of another node needs, or "" if no node can take the line over. It is

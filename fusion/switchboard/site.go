@@ -200,7 +200,7 @@ func (s *Site) Resume(ctx context.Context, id fusion.ID, by User) error {
 	return s.do(ctx, callAction{Call: id, Verb: "resume", By: by})
 }
 
-// Dismiss removes a call from the group that it was let into, and ends it.
+// Dismiss removes a call from its group: see Switchboard.Dismiss.
 func (s *Site) Dismiss(ctx context.Context, id fusion.ID, by User) error {
 	return s.do(ctx, callAction{Call: id, Verb: "dismiss", By: by})
 }

@@ -534,9 +534,8 @@ func TestATelephoneCallIsServedFromAnotherNode(t *testing.T) {
 		if err := remote.Dismiss(t.Context(), x.ID, dispatcher); err != nil {
 			t.Fatal(err)
 		}
-		c.wantEnded(x.ID, switchboard.Normal, 1)
-		if l.cause() != switchboard.Normal {
-			t.Errorf("hung %q", l.cause())
+		if back := c.wantOneCall(switchboard.StatusAnswered); back.ID == x.ID || l.cause() != "" {
+			t.Errorf("%+v, hung %q", back, l.cause())
 		}
 	})
 }

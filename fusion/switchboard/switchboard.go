@@ -247,6 +247,7 @@ func (s *Switchboard) setStatus(c *liveCall, status Status) {
 // publish reports a call's new state to the watchers.
 func (s *Switchboard) publish(c *liveCall) {
 	c.Rev++
+	c.Away = c.whyAway()
 	s.planVideo(c)
 	// Other nodes learn whether the call needs a line of this node, and how to take that line over.
 	c.Lined, c.Carried = c.needsLine(), c.takeoverState()

@@ -129,6 +129,7 @@ type talks struct {
 	seats   map[fusion.Talk]int
 	closed  map[fusion.Talk]bool
 	mark    *string // of the latest seat
+	yields  bool    // the same
 }
 
 func (t *talks) Join(_ context.Context, k fusion.Talk, _ talk.Leg, opt talk.JoinOptions) (talk.Seat, error) {
@@ -138,7 +139,7 @@ func (t *talks) Join(_ context.Context, k fusion.Talk, _ talk.Leg, opt talk.Join
 		return nil, t.joinErr
 	}
 	t.seats[k]++
-	t.mark = opt.Mark
+	t.mark, t.yields = opt.Mark, opt.Yields
 	return &seat{t, k}, nil
 }
 
@@ -390,12 +391,12 @@ func TestACallFromOutsideWaitsAtAPositionAndNeverEntersAGroupByItself(t *testing
 			s.talks.count(fusion.GroupTalk(group)) != 1 {
 			t.Fatalf("%+v", c)
 		}
-		if err := s.board.Dismiss(c.ID); err != nil {
+		if err := s.board.Dismiss(c.ID, dispatcher); err != nil {
 			t.Fatal(err)
 		}
 		synctest.Wait()
-		if s.talks.count(fusion.GroupTalk(group)) != 0 || l.cause() != switchboard.Normal {
-			t.Error("the dismissed line is still in the group, or wasn't hung up")
+		if s.talks.count(fusion.GroupTalk(group)) != 0 || l.cause() != "" {
+			t.Error("the dismissed line is still in the group, or was hung up")
 		}
 	})
 }

@@ -24,7 +24,7 @@ type Away string
 
 // The reasons.
 const (
-	AwayHolding Away = "holding" // the other site holds or transfers the call
+	AwayHolding Away = "holding" // the other end holds or transfers the call
 	AwaySilent  Away = "silent"  // nothing comes from the other end
 )
 
@@ -32,7 +32,7 @@ const (
 func (s *Switchboard) SetAway(line Line, why Away) {
 	s.locked(func() {
 		if p := s.lines[line]; p != nil {
-			p.call.Away = why
+			p.away = why
 			s.publish(p.call)
 		}
 	})

@@ -35,6 +35,7 @@ type Video struct {
 type VideoPlan struct {
 	Allowed bool          // it may accept the far end's video
 	Live    bool          // somebody has taken the call, so the far end's picture is a source
+	Call    fusion.ID     // the call that its recording belongs to
 	Name    string        // that source's name
 	Group   fusion.Number // the group that may watch it besides dispatchers, or 0
 	Show    fusion.ID     // the source to send; zero: none
@@ -104,7 +105,7 @@ func (s *Switchboard) planVideo(c *liveCall) {
 			continue
 		}
 		plan := VideoPlan{Allowed: true, Live: c.isTaken(), Name: s.pictureName(p), Show: c.Video.Shown,
-			Held: c.Status == StatusHeld}
+			Held: c.Status == StatusHeld, Call: c.ID}
 		if c.Status == StatusInGroup {
 			plan.Group = c.Group
 		}

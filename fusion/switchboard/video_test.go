@@ -47,7 +47,8 @@ func TestAVideoCallerInAConferenceIsShownToItsGroup(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		l := s.videoCall("0003")
-		want := switchboard.VideoPlan{Allowed: true, Live: true, Name: "市局", Group: conferenceGroup}
+		want := switchboard.VideoPlan{Allowed: true, Live: true, Name: "市局", Group: conferenceGroup,
+			Call: s.onlyCall(t).ID}
 		if c := s.onlyCall(t); l.plan != want || c.Video.State != switchboard.VideoOn {
 			t.Errorf("%+v with %+v", l.plan, c.Video)
 		}
@@ -64,8 +65,9 @@ func TestAChosenSourcePausesOnHoldAndEndsWithATransfer(t *testing.T) {
 		}
 		step := func(err error, want switchboard.VideoPlan) {
 			t.Helper()
-			want.Allowed, want.Name = true, "市局"
-			if synctest.Wait(); err != nil || l.plan != want || s.onlyCall(t).Video.Shown != want.Show {
+			synctest.Wait()
+			want.Allowed, want.Name, want.Call = true, "市局", s.onlyCall(t).ID
+			if err != nil || l.plan != want || s.onlyCall(t).Video.Shown != want.Show {
 				t.Fatalf("%v; %+v, want %+v", err, l.plan, want)
 			}
 		}
@@ -74,6 +76,9 @@ func TestAChosenSourcePausesOnHoldAndEndsWithATransfer(t *testing.T) {
 		step(s.board.Show(id, drone), switchboard.VideoPlan{Live: true, Show: drone})
 		step(s.board.Hold(id), switchboard.VideoPlan{Live: true, Show: drone, Held: true})
 		step(s.board.Resume(id), switchboard.VideoPlan{Live: true, Show: drone})
+		step(s.board.Admit(id, dispatcher, group), switchboard.VideoPlan{Live: true, Show: drone, Group: group})
+		step(s.board.Dismiss(id, dispatcher), switchboard.VideoPlan{Live: true, Show: drone})
+		id = s.onlyCall(t).ID
 		step(s.board.HandOn(id, dispatcher, switchboard.TransferTo{Number: desk2}), switchboard.VideoPlan{})
 	})
 }

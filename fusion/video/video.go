@@ -67,6 +67,8 @@ type Info struct {
 	Powers    Power  // what it can do besides showing pictures
 	SteeredBy string // the user who steers it now, or empty
 	Flaw      Flaw   // what is wrong with its pictures; the switch finds that out, unless the source is Borrowed
+	// Talks are the calls and groups that a Call has been in, by which its recording is found. They stay at this node.
+	Talks []fusion.Talk `json:",omitempty"`
 	// Passing says that this site only passes the source on. Switch.List and Switch.Source leave it out.
 	Passing bool
 }

@@ -82,6 +82,20 @@ func (c *call) key(key byte, mode dtmfMode) {
 	}
 }
 
+// isConference reports whether the far end is a conference system.
+func (c *call) isConference() bool { return c.trunk != nil && c.trunk.cfg.Conference }
+
+// Keying implements switchboard.KeyingLine.
+func (c *call) Keying() switchboard.Keying {
+	switch {
+	case c.isConference():
+		return switchboard.Yielding
+	case c.account.VAD:
+		return switchboard.ByVoice
+	}
+	return switchboard.StarKey
+}
+
 func (c *call) press() {
 	c.mu.Lock()
 	seat := c.seat
@@ -139,7 +153,7 @@ func (c *call) Indicate(i talk.Indication) {
 	case talk.Ended:
 		c.keys.reset()
 	}
-	if name != "" {
+	if name != "" && !c.isConference() { // a whole conference would hear a tone at each sentence
 		// Words would cover the speech of the current talker.
 		nobodyTalks := i.Talker == 0
 		withPrompt := nobodyTalks && name != "granted"

@@ -4,6 +4,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/fusion/voice"
 	"github.com/guantong-net/guantong/fusion/voice/codec"
@@ -16,14 +17,15 @@ type speech struct {
 	mu    sync.Mutex  // guards everything below, and is taken before call.mu
 	pause *time.Timer // ends a burst when packets stop; nil until vad first opens
 
-	codec  codec.ID
-	dec    codec.Decoder
-	format codec.Params
-	enc    codec.Encoder
-	muter  *tone.Muter // finds and removes key tones
-	vad    *tone.Voice // voice activity detector: speaking presses the talk key
-	next   uint16      // expected sequence number
-	begun  bool
+	codec   codec.ID
+	dec     codec.Decoder
+	format  codec.Params
+	enc     codec.Encoder
+	muter   *tone.Muter // finds and removes key tones
+	vad     *tone.Voice // voice activity detector: speaking presses the talk key
+	next    uint16      // expected sequence number
+	begun   bool
+	unheard int // frames of voice since the floor was refused or taken away
 
 	pcm    []int16
 	clean  []int16 // samples without key tones, until they fill a frame
@@ -39,7 +41,7 @@ type speech struct {
 func (s *speech) take(c *call, seat talk.Seat, p *voice.Packet, audible bool, detectTones bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	vad, format := c.account.VAD && !c.isFullDuplex(), c.Format()
+	vad, format := c.Keying() != switchboard.StarKey && !c.isFullDuplex(), c.Format()
 	needsDecoding := detectTones || vad || p.Codec != format.ID
 	decodedBefore := s.dec != nil // then the seat gets our own sequence numbers for the rest of the call
 	if !needsDecoding && !decodedBefore {
@@ -158,12 +160,25 @@ func (s *speech) drain(c *call, seat talk.Seat, arrived time.Time, audible, vad 
 		if on := s.vad.Active(); on != was {
 			c.voice(on)
 			audible = on
+		} else if on && !audible {
+			audible = s.askAgain(c)
 		}
 		for i := 0; i+codec.FrameSamples <= len(s.voiced); i += codec.FrameSamples {
 			s.push(seat, s.voiced[i:i+codec.FrameSamples], arrived, audible)
 		}
 	}
 	s.clean = append(s.clean[:0], s.clean[n:]...)
+}
+
+// askAgain asks for the floor once a second while a conference system goes on talking without it. A person would hear
+// the tone and begin anew.
+func (s *speech) askAgain(c *call) (asked bool) {
+	if s.unheard++; s.unheard < framesPerSecond || !c.isConference() {
+		return false
+	}
+	s.unheard = 0
+	c.press()
+	return true
 }
 
 // push gives one frame of speech to the seat.

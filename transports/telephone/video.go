@@ -141,8 +141,7 @@ func (c *call) answerVideoOffer() {
 func (c *call) expectsVideoOffer() bool {
 	plan, _ := c.video.current()
 	contact := c.invite.Contact()
-	isConference := c.trunk != nil && c.trunk.cfg.Conference
-	return plan.Allowed && (isConference || (contact != nil && contact.Params.Has("video")))
+	return plan.Allowed && (c.isConference() || (contact != nil && contact.Params.Has("video")))
 }
 
 // agreeVideo settles on the video in a peer's offer or answer, after its sound has been agreed.
@@ -152,6 +151,9 @@ func (c *call) agreeVideo(d description, tls bool) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	v.early = nil
+	if changed := c.server.deps.VideoChanged; changed != nil && (len(d.video) > 0 || v.state != switchboard.NoVideo) {
+		c.server.background.Go(func() { changed(c) }) // it waits for the lock, and so finds the result
+	}
 	asked := v.state != switchboard.NoVideo || (len(d.video) > 0 && v.plan.Allowed)
 	if !asked || c.server.deps.Video == nil {
 		return

@@ -45,6 +45,12 @@ func (in *pictureIntake) progress() (keys uint64, lastPacket time.Time) {
 	return in.fitter.Keys() - in.keysBefore, in.lastPacket
 }
 
+func (in *pictureIntake) isGarbled() bool {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	return in.fitter.Garbled()
+}
+
 // take passes a packet on. firstKey says that the source's first key frame begins with it. broken says that viewers
 // can't decode it, since they lack a key frame or a packet.
 func (in *pictureIntake) take(p rtpPacket, now time.Time) (firstKey, broken bool) {
@@ -63,6 +69,9 @@ func (in *pictureIntake) take(p rtpPacket, now time.Time) (firstKey, broken bool
 		in.next = p.seq + 1
 	}
 	in.started, in.ssrc, in.lastPacket = true, p.ssrc, now
+	if in.source != nil {
+		in.source.Arrived(video.H264, p.payload)
+	}
 	hadKey := in.fitter.Keys() > in.keysBefore
 	in.fitter.Fit(p.seq, p.time, p.marker, p.payload, in.push)
 	hasKey := in.fitter.Keys() > in.keysBefore

@@ -18,6 +18,10 @@ type showing struct {
 	began  time.Time
 	view   *video.View
 
+	// Only for the stream's goroutine.
+	keyRequests  int // of the far end, without a long pause between them
+	keyRequestAt time.Time
+
 	// Only for Deliver.
 	numbers videoNumbers
 	buf     scratch
@@ -48,6 +52,23 @@ func (x *showing) isDueAgain(now time.Time) bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	return x.endedBy != "" && now.Sub(x.began) >= retryShowAfter
+}
+
+// A far end that asks for so many key frames, without such a pause, can't use them.
+const strugglesFrom, strugglePause = 5, 10 * time.Second
+
+// requestKeyFrame passes on the far end's request.
+func (x *showing) requestKeyFrame(now time.Time) {
+	if now.Sub(x.keyRequestAt) > strugglePause {
+		x.keyRequests = 0
+	}
+	x.keyRequests, x.keyRequestAt = x.keyRequests+1, now
+	x.view.KeyFrame()
+}
+
+// struggles reports whether the far end keeps asking for key frames.
+func (x *showing) struggles(now time.Time) bool {
+	return x.keyRequests >= strugglesFrom && now.Sub(x.keyRequestAt) <= strugglePause
 }
 
 // status returns the step at which pictures are sent, or the reason why none are.

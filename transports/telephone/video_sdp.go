@@ -40,13 +40,13 @@ func ourH264() []h264Format {
 	}
 }
 
-// decodes reports whether the format promises to decode a stream with this sequence parameter set.
+// decodes reports whether the format covers the profile and level of a sequence parameter set.
 func (f h264Format) decodes(sps []byte) bool {
 	if len(sps) < 4 {
 		return true
 	}
 	profile, level := sps[1], sps[3]
-	return f.fragments && profile <= f.profileLevel[0] && (level <= f.profileLevel[2] || f.largerFrames)
+	return profile <= f.profileLevel[0] && (level <= f.profileLevel[2] || f.largerFrames)
 }
 
 // videoLine is one media line with video over RTP.

@@ -59,7 +59,7 @@ func TestAFormatKnowsWhatItDecodes(t *testing.T) {
 		want       bool
 	}{
 		{"profile-level-id=42e01f;packetization-mode=1", baseline31, true},
-		{"profile-level-id=42e01f", baseline31, false},
+		{"profile-level-id=42801F", baseline31, true},
 		{"profile-level-id=42e01f;packetization-mode=1", high31, false},
 		{"profile-level-id=64001f;packetization-mode=1", baseline31, true},
 		{"profile-level-id=64001f;packetization-mode=1", high40, false},

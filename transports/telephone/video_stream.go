@@ -39,7 +39,8 @@ type videoStream struct {
 	// Only for the goroutine.
 	source     *video.Source
 	described  video.Info
-	showing    *showing // nil while nothing is sent
+	talks      []fusion.Talk // see video.Info
+	showing    *showing      // nil while nothing is sent
 	keyAskedAt time.Time
 	keyAwaited time.Time // since when our requests have brought no key frame
 	keysBefore uint64    // how many had come by then
@@ -138,7 +139,10 @@ func (s *videoStream) offerSource(plan switchboard.VideoPlan, now time.Time) (fl
 		Online: keys > 0}
 	if plan.Group != 0 {
 		info.Groups = []fusion.Number{plan.Group}
+		s.noteTalk(fusion.GroupTalk(plan.Group))
 	}
+	s.noteTalk(fusion.CallTalk(plan.Call))
+	info.Talks = s.talks
 	switch was := s.described; {
 	case s.source == nil:
 		source, err := s.call.server.deps.Video.Add(info, s)
@@ -147,11 +151,18 @@ func (s *videoStream) offerSource(plan switchboard.VideoPlan, now time.Time) (fl
 		}
 		s.source = source
 		s.intake.feed(source)
-	case was.Online != info.Online || was.Name != info.Name || !slices.Equal(was.Groups, info.Groups):
+	case was.Online != info.Online || was.Name != info.Name || !slices.Equal(was.Groups, info.Groups),
+		len(was.Talks) != len(info.Talks):
 		s.source.Change(info)
 	}
 	s.described = info
-	return info.Online && now.Sub(lastPacket) < pictureTimeout
+	return info.Online && now.Sub(lastPacket) < pictureTimeout && !s.intake.isGarbled()
+}
+
+func (s *videoStream) noteTalk(t fusion.Talk) {
+	if !t.IsZero() && !slices.Contains(s.talks, t) {
+		s.talks = append(slices.Clip(s.talks), t) // the switch still reads the old list
+	}
 }
 
 func (s *videoStream) removeSource() {
@@ -182,10 +193,12 @@ func (s *videoStream) show(plan switchboard.VideoPlan, sess session, now time.Ti
 		}
 	}
 	if s.peerWantsKey.Swap(false) {
-		s.showing.view.KeyFrame()
+		s.showing.requestKeyFrame(now)
 	}
 	sending, sps := s.showing.status()
-	return sending, !sess.video.format.decodes(sps[:])
+	f := sess.video.format
+	dropsFragments := !f.fragments && s.showing.struggles(now) // most decode them without saying so
+	return sending, !f.decodes(sps[:]) || dropsFragments
 }
 
 func (s *videoStream) stopShowing() {

@@ -228,6 +228,28 @@ func TestACallThatGetsNoVideoHasSoundAlone(t *testing.T) {
 		if got := r.line.Video().State; got != x.want || !strings.Contains(answer, "m=video 0 ") || strings.Contains(answer, "m=audio 0 ") {
 			t.Errorf("want %q, got %q with %s", x.want, got, answer)
 		}
+		watching.Await(t, "the switchboard to be told", func() bool { return r.changes.Load() > 0 })
+	}
+}
+
+func TestAFarEndStrugglesWhileItKeepsAskingForKeyFrames(t *testing.T) {
+	r := newVideoRig(t, Config{}, livePlan)
+	r.callIn(r.description(""))
+	r.addCamera(1, video.H264, sequenceSet)
+	now := time.Now()
+	x, err := newShowing(r.line.video.opened(), fusion.ID{1}, 0, now)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer x.view.Close()
+	for _, every := range []time.Duration{time.Minute, time.Second} {
+		for range strugglesFrom {
+			now = now.Add(every)
+			x.requestKeyFrame(now)
+		}
+		if x.struggles(now) != (every == time.Second) || x.struggles(now.Add(time.Minute)) {
+			t.Errorf("a request every %v: %t", every, x.struggles(now))
+		}
 	}
 }
 

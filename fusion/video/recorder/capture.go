@@ -2,6 +2,7 @@ package recorder
 
 import (
 	"encoding/binary"
+	"slices"
 	"sync"
 	"time"
 
@@ -123,6 +124,7 @@ func (c *capture) run() {
 		if cap(b) <= maxReusedBuffer {
 			c.spare = b
 		}
+		c.followCall()
 		if ended {
 			c.cutter.endFilm()
 			return
@@ -130,6 +132,27 @@ func (c *capture) run() {
 		if c.fetch == nil { // the times of a replay aren't comparable with now
 			c.cutter.flushIdle(now)
 		}
+	}
+}
+
+// followCall notes where a video call goes. A group that it leaves may no longer see the recording, which goes on with
+// what was shown to the dispatcher alone.
+func (c *capture) followCall() {
+	if c.info.Kind != video.Call || c.joiner == nil {
+		return
+	}
+	src := c.recorder.cfg.Switch.Source(c.id)
+	if src == nil {
+		return
+	}
+	now := src.Info()
+	hasLeft := len(c.info.Groups) > 0 && !slices.Equal(now.Groups, c.info.Groups)
+	if hasLeft {
+		c.info.Groups = nil
+	}
+	if hasLeft || len(now.Talks) != len(c.info.Talks) {
+		c.info.Talks = now.Talks
+		c.recorder.catalogue.describe(c.info)
 	}
 }
 

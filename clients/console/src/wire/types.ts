@@ -456,6 +456,8 @@ export interface CallInfo {
   cause?: string
   owner?: Num
   away?: 'holding' | 'silent'
+  keying?: 'star' | 'voice' | 'yielding'
+  returns?: boolean
   answered?: number
   trunk?: string
   video?: CallVideo
@@ -4219,6 +4221,7 @@ export interface SiteInfo {
   node: string
   nodes: NodeInfo[]
   trunks?: string[]
+  conference_trunks?: string[]
   telephones: TelephoneAddress
   emergency?: Record<string, string>
   duty_number?: string
@@ -5484,6 +5487,7 @@ export interface VideoRecording {
   size: number
   kept?: boolean
   live?: boolean
+  talks?: Talk[]
   node?: string
   until?: number
 }
