@@ -66,6 +66,9 @@ const openMic = computed(() => props.call.state === 'answered' && !props.call.fl
     <p v-else-if="openMic" class="warn live">
       <Icon name="mic" /> {{ calls.micText(call) }}
     </p>
+    <p v-if="call.keying === 'star' || call.keying === 'yielding'" class="live sub" data-testid="call-keying">
+      {{ $t(`calls.keying.${call.keying}`) }}
+    </p>
     <VideoNotes v-if="call.video" :call="call" />
     <div class="row acts">
       <ActionButton v-if="actions.take" :key="actions.take.label" :action="actions.take" class="primary" />

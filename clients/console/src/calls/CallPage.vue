@@ -14,6 +14,7 @@ import FileButton from '../duty/FileButton.vue'
 import { isOutgoing, resultOf } from './direction'
 import { emergencyNumber } from './emergency'
 import { useCallLog } from './log'
+import { useCallRecordings } from './recordings'
 import { callerID, useCalls } from './store'
 
 const calls = useCalls()
@@ -22,6 +23,8 @@ const people = usePeople()
 people.load().catch(() => undefined) // without the address book, the log shows only numbers
 const session = useSession()
 const { only, log, more, older } = useCallLog()
+const recordings = useCallRecordings(() =>
+  log.value.length ? { from: log.value.at(-1)!.start, to: Math.max(...log.value.map((c) => c.end)) } : undefined)
 /** Somebody else has called an emergency number, so the caller is the one to call back. */
 const isCallForHelp = (c: CallRecord) =>
   (!!c.from || !!c.outside) && !isOutgoing(c) && !!emergencyNumber(c.to_digits ?? '', session.site?.emergency)
@@ -85,6 +88,12 @@ const callBack = (c: CallRecord) => attempt(() => calls.place({ ...callBackTarge
               </td>
               <td>{{ c.answered ? span(c.end - c.answered) : $t('calls.waited', { t: span(c.end - c.start) }) }}</td>
               <td>
+                <button
+                  v-for="r in recordings.of(`call:${c.id}`)" :key="r.source" class="small recorded"
+                  :data-testid="`call-${c.id}-recording`" @click="recordings.play(r, { from: c.start, to: c.end })"
+                >
+                  {{ $t('calls.recorded_video') }}
+                </button>
                 <button v-if="canCallBack(c)" class="small" @click="callBack(c)">
                   {{ shownAsOutgoing(c) ? $t('calls.again') : $t('calls.back') }}
                 </button> <FileButton :thing="{ kind: 'call', key: c.id }" :title="otherParty(c)" />
@@ -103,4 +112,5 @@ const callBack = (c: CallRecord) => attempt(() => calls.place({ ...callBackTarge
 .two { display: grid; grid-template-columns: minmax(24rem, 2fr) 3fr; grid-template-rows: minmax(0, 1fr); } .two > section { min-height: 0; }
 /* Waiting calls are always shown whole, however little room there is; the roll-call comes below them. */
 .whole { flex: none; overflow: visible; }
+.recorded { margin-right: var(--space-1); }
 </style>

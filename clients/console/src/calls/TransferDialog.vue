@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed, ref, watch } from 'vue'
+import { useConference } from '../conference/store'
 import { useRecord } from '../record/store'
 import { useBusy } from '../ui/busy'
 import Icon from '../ui/Icon.vue'
@@ -20,6 +21,8 @@ const conferences = computed(() => (verb === 'admit' ? [...record.conferences.va
 const act = (to: Num) => run(async () => {
   await calls.act(call.id, verb, verb === 'admit' ? { group: to } : { to })
   emit('close')
+  const [store, into] = [useConference(), conferences.value.find((c) => c.group === to)]
+  if (into && store.now?.id !== into.id) await store.enter(into) // or the dispatcher would stop hearing the call
 })
 </script>
 

@@ -12,6 +12,6 @@ export const whyAlone = (c: CallInfo): string => (c.away === 'holding' ? 'calls.
 export function lacksParty(c: CallInfo): boolean {
   const talk = useFloor().states.get(c.talk ?? '')
   const hearing = (talk?.hearing ?? 0) + Number(!!c.floor && !!talk?.burst) // a key's holder isn't counted
-  if (c.state === 'in_group') return c.away === 'silent'
+  if (c.state === 'in_group') return !!c.away
   return c.state === 'answered' && (!!c.away || (hearing === 1 && now.value - c.since > JOINING_MS))
 }

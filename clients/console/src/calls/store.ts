@@ -182,7 +182,13 @@ export const useCalls = defineStore('calls', () => {
     here.add(id)
     const reply = await here.follow(post<CallInfo | undefined>(`/calls/${id}/${verb}`, body))
     if (verb === 'answer' && call?.group && isConsoleCallToMe(call)) selectRollCallGroup(call.group)
+    if (verb === 'admit') listenTo((body as { group: Num }).group)
     return reply
+  }
+  /** A dispatcher goes on hearing a call that he puts into a group. TransferDialog enters a conference. */
+  function listenTo(group: Num): void {
+    const isConference = [...record.conferences.values()].some((c) => c.group === group)
+    if (!isConference && !floor.use(String(group)).listen) void floor.listen(String(group), true)
   }
   /** After answering a roll-call, this person speaks in its group, if this page knows the group. */
   function selectRollCallGroup(group: Num): void {
@@ -206,6 +212,7 @@ export const useCalls = defineStore('calls', () => {
       throw err
     })
     nextIsReal.value = false
+    if (call.group) listenTo(call.group)
     return placed
   }
 

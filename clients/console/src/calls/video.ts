@@ -1,6 +1,6 @@
 import { i18n } from '../i18n'
 import { useVideo } from '../video/store'
-import type { CallInfo } from '../wire/types'
+import type { CallInfo, ID } from '../wire/types'
 
 const { t, te } = i18n.global
 
@@ -13,10 +13,18 @@ export const hasVideo = (c: CallInfo): boolean =>
 
 export interface VideoNote { text: string; warns: boolean }
 
+/** A source that has left is no longer in the list, but the card must still name it. */
+const lastNames = new Map<ID, string>()
+function sourceName(id: ID): string {
+  const name = useVideo().nameOf(id)
+  if (name) lastNames.set(id, name)
+  return lastNames.get(id) ?? t('calls.video.a_source')
+}
+
 /** What the far end is sent. */
 export function sentNote({ video: v, away }: CallInfo): VideoNote {
   if (!v?.shown) return { text: t('calls.video.none_sent'), warns: false }
-  const [name, how] = [useVideo().nameOf(v.shown) || t('calls.video.a_source'), away === 'silent' ? 'silent' : v.sending || 'not_yet']
+  const [name, how] = [sourceName(v.shown), away === 'silent' ? 'silent' : v.sending || 'not_yet']
   if (SENT.includes(how)) return { text: t(`calls.video.sending.${how}`, { name }), warns: how !== 'moving' }
   const why = te(`calls.video.why.${how}`) ? t(`calls.video.why.${how}`) : t('calls.video.why.other', { why: how })
   return { text: t('calls.video.not_sent', { name, why }), warns: true }

@@ -17,7 +17,7 @@ const units = ref<Num[]>([])
 const number = ref('')
 const withVideo = ref(false)
 const trunks = session.site?.trunks ?? []
-const videoTrunk = ref(trunks[0])
+const videoTrunk = ref(session.site?.conference_trunks?.[0] ?? trunks[0])
 async function call() {
   // An emergency number that was entered in the unit picker is dialled as an outside number.
   const outside = units.value.find((n) => session.site?.emergency?.[n] && !record.units.has(n))

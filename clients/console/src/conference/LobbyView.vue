@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed, ref, watch } from 'vue'
+import { useCallRecordings } from '../calls/recordings'
 import BurstRow from '../journal/BurstRow.vue'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
@@ -29,6 +30,8 @@ watch(selectedPast, async (c) => {
   const recorded = await record.loadBursts(filter, Infinity).catch(() => [])
   bursts.value = recorded.sort((a, b) => a.start - b.start)
 }, { immediate: true })
+const period = computed(() => selectedPast.value && { from: selectedPast.value.start, to: selectedPast.value.end! })
+const recordings = useCallRecordings(() => period.value)
 /** The people who came. A stay lasts from an arrival to the next departure. */
 const people = computed(() => (selectedPast.value ? conference.attendees(selectedPast.value).filter((a) => a.stays.length) : []))
 const print = () => window.print()
@@ -69,6 +72,12 @@ const countPresent = (id: string) => [...record.attendees.values()].filter((a) =
     <section v-if="selectedPast" class="panel col">
       <div class="row">
         <h2 class="grow">{{ selectedPast.name }} <small class="dim">{{ stamp(selectedPast.start) }}</small></h2>
+        <button
+          v-for="r in recordings.of(String(selectedPast.group))" :key="r.source" class="small noprint"
+          data-testid="conference-recorded-video" @click="recordings.play(r, period!)"
+        >
+          {{ $t('calls.recorded_video') }} · {{ r.name }}
+        </button>
         <button class="small noprint" data-testid="conference-print" @click="print"><Icon name="print" /> {{ $t('conference.print') }}</button>
       </div>
       <p class="dim">{{ people.map((a) => a.name).join('、') }}</p>

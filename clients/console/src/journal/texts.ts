@@ -21,7 +21,7 @@ export const zh = {
   end: {
     revoked: '话权被收回', limit: '到讲话时限', too_long: '到讲话时限', cleared: '话权被调度员收回',
     forced: '话权被调度员收回', preempted: '被抢占', left: '讲话人离开', hung_up: '已挂机', interrupted: '中断',
-    silent: '无声音', withdrawn: '权限取消', call_ended: '通话结束', superseded: '被优先讲话取代',
+    silent: '话音停止', withdrawn: '权限取消', call_ended: '通话结束', superseded: '被优先讲话取代',
     other_site: '另一站点讲话优先', link_lost: '链路中断', no_room: '链路容量不足', node_lost: '服务器中断',
   },
 }
@@ -54,7 +54,7 @@ export const en: typeof zh = {
   },
   end: {
     hung_up: 'hung up', revoked: 'revoked', limit: 'talk limit', too_long: 'talk limit', cleared: 'force-cleared',
-    forced: 'force-cleared', preempted: 'pre-empted', left: 'talker left', interrupted: 'interrupted', silent: 'silent',
+    forced: 'force-cleared', preempted: 'pre-empted', left: 'talker left', interrupted: 'interrupted', silent: 'fell silent',
     withdrawn: 'right withdrawn', call_ended: 'call ended', superseded: 'superseded', other_site: 'another site had the floor',
     link_lost: 'link lost', no_room: 'no room on the link', node_lost: 'server lost',
   },

@@ -10,14 +10,14 @@ import { del, get, post, query, release, source as mediaURL } from '../wire/http
 import type { List, RecordState, VideoClip, VideoRecording, VideoReplay, VideoSource } from '../wire/types'
 import { useWalls } from './walls'
 
-/** The recordings of a source, by our nodes and by the device itself. */
-const props = defineProps<{ source: VideoSource }>()
+/** The recordings of a source, by our nodes and by the device itself. `past` is the time of a call that has ended. */
+const props = defineProps<{ source: Pick<VideoSource, 'id' | 'name' | 'powers'>; past?: { from: number; to: number } }>()
 const emit = defineEmits<{ close: [] }>()
 const walls = useWalls()
 const session = useSession()
 const { t } = useI18n()
-const from = ref(toField(now.value - 3600e3))
-const to = ref(toField(now.value + 60e3))
+const from = ref(toField(props.past?.from ?? now.value - 3600e3))
+const to = ref(toField((props.past?.to ?? now.value) + 60e3))
 const nodeRecordings = ref<VideoRecording[]>()
 /** The nodes that didn't answer. Their recordings are missing from the list. */
 const unreached = ref<string[]>([])
@@ -100,7 +100,12 @@ async function toggleRecording(): Promise<void> {
     setTimeout(() => void loadRecordState(), 2000)
   }
 }
-onMounted(() => { void loadRecordState(); void search() })
+onMounted(async () => {
+  if (!props.past) void loadRecordState()
+  await search()
+  const first = nodeRecordings.value?.at(-1)
+  if (props.past && first) await playInDialog(first)
+})
 </script>
 
 <template>

@@ -1,13 +1,18 @@
 import { createPinia, setActivePinia } from 'pinia'
-import { beforeEach, expect, it, vi } from 'vitest'
+import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { effectScope } from 'vue'
 import { actionsOf, timedFrom } from '../../src/calls/actions'
+import CallCard from '../../src/calls/CallCard.vue'
 import { resultOf } from '../../src/calls/direction'
 import TransferDialog from '../../src/calls/TransferDialog.vue'
+import { useCallRecordings } from '../../src/calls/recordings'
 import { useCalls } from '../../src/calls/store'
 import { videoNotes } from '../../src/calls/video'
 import VideoCalls from '../../src/conference/VideoCalls.vue'
+import { useFloor } from '../../src/floor/store'
 import { useRecord } from '../../src/record/store'
 import { useSession } from '../../src/session/store'
+import { question } from '../../src/ui/ask'
 import { useVideo } from '../../src/video/store'
 import type { CallInfo, CallRecord, CallVideo, Conference, Me, VideoSource } from '../../src/wire/types'
 import { at, show } from './page'
@@ -68,4 +73,42 @@ it('says in the conference that a video call gets no picture, and offers the cho
   expect(at('conference-video-x').textContent).toContain('没有向对方发送画面')
   expect(at('call-x-video').textContent).toContain('选择发给对方的画面')
   hide()
+})
+
+afterEach(() => vi.unstubAllGlobals())
+const serve = (body: object) => vi.stubGlobal('fetch', () => Promise.resolve(Response.json(body)))
+
+it('says whether a call that leaves its group ends', () => {
+  for (const [returns, words] of [[true, '不挂断'], [false, '将被挂断']] as const) {
+    void actionsOf({ ...call(undefined, 'in_group'), returns }).others.find((a) => a.testid === 'call-x-dismiss')!.run()
+    expect(question.value!.text).toContain(words)
+    question.value!.answer(false)
+  }
+})
+
+it('says that a telephone in a group must press *', () => {
+  const hide = show(CallCard, { call: { ...call(undefined, 'in_group'), keying: 'star' } })
+  expect(at('call-keying').textContent).toContain('按 * 键')
+  hide()
+})
+
+it('listens to the group that a call is put into', async () => {
+  serve(call())
+  const listen = vi.spyOn(useFloor(), 'listen').mockResolvedValue()
+  await useCalls().act('x', 'admit', { group: 10002 })
+  await useCalls().place({ digits: '8888', group: 10003 })
+  expect(listen.mock.calls).toEqual([['10002', true], ['10003', true]])
+})
+
+it('names a source that has left', () => {
+  videoNotes(call({ state: 'on', shown: 'd', sending: 'moving' }))
+  useVideo().sources = new Map()
+  expect(warnings(call({ state: 'on', shown: 'd', sending: 'removed' }))).toEqual(['无人机 没有发出：视频源已断开'])
+})
+
+it('finds the recorded picture of a call and of a conference', async () => {
+  const talks = ['call:x', '19001']
+  serve({ items: [{ source: 'a', talks }, { source: 'a', talks }, { source: 'b', talks: ['call:y'] }, { source: 'c' }] })
+  const { of } = effectScope().run(() => useCallRecordings(() => ({ from: 1, to: 2 })))!
+  await vi.waitFor(() => expect(talks.map((talk) => of(talk).map((r) => r.source))).toEqual([['a'], ['a']]))
 })
