@@ -43,7 +43,8 @@ func (s *recordingRoutes) subject() subject {
 			{pattern: "DELETE /video/sources/{id}/record", handler: s.forwarder.atSource(s.recordSource(false)),
 				right:   identity.TalkAnywhere,
 				summary: "Stop recording a source."},
-			{pattern: "GET /video/recordings", handler: answer(s.listRecordings), query: "source calls from to limit cursor",
+			{pattern: "GET /video/recordings", handler: answer(s.listRecordings),
+				query: "source calls from to limit cursor",
 				summary: "The video recordings at all nodes of the site, the newest first. Each can be played as one " +
 					"file. With `calls=1`, only those of video calls."},
 			{pattern: "GET /video/recordings/{source}/file",

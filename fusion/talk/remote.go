@@ -110,7 +110,8 @@ func (r *room) startRemoteBurst(node string, b burstStart) {
 	}
 	info := voice.Info{
 		Burst: b.Burst, Talk: b.Talk, Talker: b.Talker, Name: b.Name, Precedence: b.Precedence,
-		Emergency: b.Emergency, Exercise: b.Exercise, Site: b.Site, Net: b.Net, From: b.From, Hops: b.Hops, Yields: b.Yields,
+		Emergency: b.Emergency, Exercise: b.Exercise, Site: b.Site, Net: b.Net, From: b.From, Hops: b.Hops,
+		Yields: b.Yields,
 	}
 	age := min(max(time.Duration(b.Age)*time.Millisecond, 0), time.Hour)
 	burst := r.openBurst(s, info, b.Codec, node, time.Now().Add(-age))

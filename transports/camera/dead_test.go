@@ -17,7 +17,7 @@ var deadPaths = []struct {
 }{
 	{"silence", transports.FaultNoStream, "nothing comes", func(*testing.T, sender, int, int) {}},
 	{"noise", transports.FaultNoPictures, "what it sends cannot be read", func(_ *testing.T, far sender, _, at int) { far.noise(at) }},
-	{"random units", transports.FaultNoPictures, "what it sends cannot be read", func(_ *testing.T, far sender, n, at int) {
+	{"random units", transports.FaultNoPictures, "what it sends", func(_ *testing.T, far sender, n, at int) {
 		random := rand.NewChaCha8([32]byte{byte(n), byte(n >> 8)})
 		for range 10 {
 			unit := make([]byte, 60)

@@ -231,3 +231,22 @@ func TestOurClockMayBeSetWhileACameraIsRecorded(t *testing.T) {
 		}
 	}
 }
+
+func TestACallsRecordingNamesItsTalksAndLeavesItsGroup(t *testing.T) {
+	const group fusion.Number = 10001
+	r := open(t, Config{})
+	info := video.Info{ID: id, Kind: video.Call, Online: true, Groups: []fusion.Number{group},
+		Talks: []fusion.Talk{fusion.GroupTalk(group)}}
+	src, err := r.cfg.Switch.Add(info, &loopingCamera{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := newCapture(r, id)
+	c.info, c.joiner = info, frame.NewJoiner(video.H264)
+	info.Groups, info.Talks = nil, append(info.Talks, fusion.CallTalk(fusion.ID{9}))
+	src.Change(info)
+	c.followCall()
+	if got := open(t, Config{Dir: r.cfg.Dir}).catalogue.infos[id]; len(got.Talks) != 2 || got.Groups != nil {
+		t.Errorf("%+v", got)
+	}
+}
