@@ -92,8 +92,9 @@ func callActions() []callAction {
 		{"hold", "Put a call on hold.", false, withoutBody(Desk.Hold)},
 		{"resume", "Resume a call that is on hold.", false, withoutBody(Desk.Resume)},
 		{"pickup", "Answer a call that rings or waits for somebody else, or take a caller on hold.", true, withoutBody(Desk.PickUp)},
-		{"dismiss", "Remove a call from its talk group. If it has `returns`, it goes on at its dispatcher's desk " +
-			"under a new ID; otherwise it ends.", true, withoutBody(Desk.Dismiss)},
+		{"dismiss", "Remove a call from the talk group that it was let into, and end it.", true, withoutBody(Desk.Dismiss)},
+		{"return", "Take a call that has `returns` from its talk group back to its dispatcher's desk, under a new ID.",
+			true, withoutBody(Desk.Return)},
 		{"transfer", "Transfer a call to the number `to`.", true,
 			func(d Desk, ctx context.Context, id fusion.ID, a Actor, b callBody) error {
 				if b.To == 0 {

@@ -70,6 +70,7 @@ type Desk interface {
 	Admit(ctx context.Context, id fusion.ID, by Actor, group fusion.Number) error
 	Show(ctx context.Context, id fusion.ID, by Actor, source fusion.ID) error
 	Dismiss(ctx context.Context, id fusion.ID, by Actor) error
+	Return(ctx context.Context, id fusion.ID, by Actor) error
 	Call(id fusion.ID) (wire.CallInfo, bool)
 	Calls() []wire.CallInfo
 	// Subscribe calls f with every change of a call. f must not block.

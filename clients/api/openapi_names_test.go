@@ -128,6 +128,7 @@ var operationIDs = map[string]string{
 	"POST /alerts/{id}/real":             "markAlertReal",
 	"POST /arrivals/{id}/dismiss":        "dismissArrival",
 	"POST /calls/{id}/dismiss":           "dismissCall",
+	"POST /calls/{id}/return":            "returnCall",
 	"POST /calls/{id}/hang":              "hangUpCall",
 	"POST /groups/temporary":             "createTemporaryGroup",
 	"POST /groups/{n}/requests/{site}":   "answerGroupRequest",

@@ -297,7 +297,7 @@ type CallInfo struct {
 
 	// Keying says how a line in a talk group takes the floor, one of: star, voice, yielding.
 	Keying  string `json:"keying,omitempty"`
-	Returns bool   `json:"returns,omitempty"` // it goes back to By's desk when it is removed from its group
+	Returns bool   `json:"returns,omitempty"` // the action return takes it from its group to By's desk
 
 	Answered state.Millis `json:"answered,omitempty"` // when it was answered; a hold doesn't change that
 	Trunk    string       `json:"trunk,omitempty"`    // the trunk by which it came in

@@ -403,17 +403,25 @@ func (s *Switchboard) farLine(c *liveCall) *party {
 // hasDispatcher reports whether a person has placed or taken the call.
 func (c *liveCall) hasDispatcher() bool { return c.ByUnit != 0 && c.By != "system" }
 
-// Dismiss removes a call from its group. It goes back to the dispatcher who brought it there, and otherwise ends.
-func (s *Switchboard) Dismiss(id fusion.ID, by User) error {
+// Dismiss removes a call from its group, and ends it.
+func (s *Switchboard) Dismiss(id fusion.ID) error {
 	return s.withCall(id, func(c *liveCall) error {
 		if c.Status != StatusInGroup {
 			return fusion.E(fusion.Conflict, "call_state", "the call is %s", c.Status)
 		}
-		if p := s.farLine(c); c.Returns && p != nil && p.seat != nil {
-			s.returnToDesk(c, p, by)
-		} else {
-			s.finish(c, Normal)
+		s.finish(c, Normal)
+		return nil
+	})
+}
+
+// Return takes a call from its group back to the dispatcher who brought it there.
+func (s *Switchboard) Return(id fusion.ID, by User) error {
+	return s.withCall(id, func(c *liveCall) error {
+		p := s.farLine(c)
+		if c.Status != StatusInGroup || !c.Returns || p == nil || p.seat == nil {
+			return fusion.E(fusion.Conflict, "call_state", "no dispatcher has this call in a group")
 		}
+		s.returnToDesk(c, p, by)
 		return nil
 	})
 }

@@ -47,7 +47,7 @@ func TestACallThatLeavesItsGroupReturnsToItsDispatcher(t *testing.T) {
 			l := s.lastDialled()
 			s.board.Answered(l, false)
 			s.dispatcherOffline.Store(x.offline)
-			returns, err := s.onlyCall(t).Returns, s.board.Dismiss(c.ID, x.by)
+			returns, err := s.onlyCall(t).Returns, s.board.Return(c.ID, x.by)
 			c = s.onlyCall(t)
 			if !returns || err != nil || c.Status != x.status || c.By != x.at || c.Group != 0 || l.cause() != "" ||
 				s.talks.count(c.Talk) != 1 || l.seated() != (x.status == switchboard.StatusAnswered) {
@@ -62,7 +62,10 @@ func TestATelephoneThatDialledAGroupIsHungUpWhenItIsRemoved(t *testing.T) {
 		s := newSite(t)
 		l := s.call(switchboard.Caller{Unit: phoneA}, "0001")
 		c := s.onlyCall(t)
-		err := s.board.Dismiss(c.ID, dispatcher)
+		if s.board.Return(c.ID, dispatcher) == nil {
+			t.Error("it has returned to a desk that never had it")
+		}
+		err := s.board.Dismiss(c.ID)
 		if synctest.Wait(); err != nil || c.Returns || l.cause() != switchboard.Normal {
 			t.Errorf("%+v, %v, hung %q", c, err, l.cause())
 		}

@@ -131,7 +131,9 @@ func (sim *simulation) onCall(s step) {
 	case "admit":
 		_ = sim.board.Admit(id, sim.user(s.B), group)
 	case "dismiss":
-		_ = sim.board.Dismiss(id, dispatcher)
+		if s.C%2 == 0 || sim.board.Return(id, dispatcher) != nil {
+			_ = sim.board.Dismiss(id)
+		}
 	case "handon":
 		_ = sim.board.HandOn(id, sim.user(s.B), []switchboard.TransferTo{{Number: phoneB}, {Number: desk2}, {Number: clerk}, {Digits: "119", Trunk: "pstn"}}[s.C%4])
 	}

@@ -205,6 +205,11 @@ func (s *Site) Dismiss(ctx context.Context, id fusion.ID, by User) error {
 	return s.do(ctx, callAction{Call: id, Verb: "dismiss", By: by})
 }
 
+// Return takes a call from its group back to its desk: see Switchboard.Return.
+func (s *Site) Return(ctx context.Context, id fusion.ID, by User) error {
+	return s.do(ctx, callAction{Call: id, Verb: "return", By: by})
+}
+
 // HandOn transfers (转接) a call to a unit or a position.
 func (s *Site) HandOn(ctx context.Context, id fusion.ID, by User, to fusion.Number) error {
 	return s.do(ctx, callAction{Call: id, Verb: "transfer", By: by, To: to})

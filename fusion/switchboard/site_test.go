@@ -531,7 +531,7 @@ func TestATelephoneCallIsServedFromAnotherNode(t *testing.T) {
 			}
 			c.wantOneCall(step.want)
 		}
-		if err := remote.Dismiss(t.Context(), x.ID, dispatcher); err != nil {
+		if err := remote.Return(t.Context(), x.ID, dispatcher); err != nil {
 			t.Fatal(err)
 		}
 		if back := c.wantOneCall(switchboard.StatusAnswered); back.ID == x.ID || l.cause() != "" {

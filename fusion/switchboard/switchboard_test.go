@@ -391,12 +391,12 @@ func TestACallFromOutsideWaitsAtAPositionAndNeverEntersAGroupByItself(t *testing
 			s.talks.count(fusion.GroupTalk(group)) != 1 {
 			t.Fatalf("%+v", c)
 		}
-		if err := s.board.Dismiss(c.ID, dispatcher); err != nil {
+		if err := s.board.Dismiss(c.ID); err != nil {
 			t.Fatal(err)
 		}
 		synctest.Wait()
-		if s.talks.count(fusion.GroupTalk(group)) != 0 || l.cause() != "" {
-			t.Error("the dismissed line is still in the group, or was hung up")
+		if s.talks.count(fusion.GroupTalk(group)) != 0 || l.cause() != switchboard.Normal {
+			t.Error("the dismissed line is still in the group, or wasn't hung up")
 		}
 	})
 }

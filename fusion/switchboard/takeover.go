@@ -202,7 +202,9 @@ func (s *Switchboard) perform(action callAction) (err error) {
 	case "resume":
 		err = s.Resume(action.Call)
 	case "dismiss":
-		err = s.Dismiss(action.Call, action.By)
+		err = s.Dismiss(action.Call)
+	case "return":
+		err = s.Return(action.Call, action.By)
 	case "transfer":
 		err = s.HandOn(action.Call, action.By, TransferTo{Number: action.To})
 	case "admit":

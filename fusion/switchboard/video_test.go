@@ -77,7 +77,7 @@ func TestAChosenSourcePausesOnHoldAndEndsWithATransfer(t *testing.T) {
 		step(s.board.Hold(id), switchboard.VideoPlan{Live: true, Show: drone, Held: true})
 		step(s.board.Resume(id), switchboard.VideoPlan{Live: true, Show: drone})
 		step(s.board.Admit(id, dispatcher, group), switchboard.VideoPlan{Live: true, Show: drone, Group: group})
-		step(s.board.Dismiss(id, dispatcher), switchboard.VideoPlan{Live: true, Show: drone})
+		step(s.board.Return(id, dispatcher), switchboard.VideoPlan{Live: true, Show: drone})
 		id = s.onlyCall(t).ID
 		step(s.board.HandOn(id, dispatcher, switchboard.TransferTo{Number: desk2}), switchboard.VideoPlan{})
 	})

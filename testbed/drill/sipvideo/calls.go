@@ -145,7 +145,7 @@ func (c *videoCall) show(ctx context.Context, d drone) (time.Duration, error) {
 }
 
 func (c *videoCall) hangUp(ctx context.Context) error {
-	if err := c.desk.act(ctx, c.call, "hang", struct{}{}); err != nil {
+	if err := c.desk.act(ctx, c.call, "dismiss", struct{}{}); err != nil {
 		return err
 	}
 	return await(ctx, "the call's source to go", func() (bool, error) {

@@ -57,6 +57,7 @@ export const zh = {
     replay: '回放', download: '下载设备录像', export: '导出', import: '批量导入', end_emergency: '结束紧急呼叫',
     break_in: '强插', force_clear: '收回话权', monitor: '静默监听', call_place: '发起通话', call_answer: '接听',
     call_hang: '挂断', call_hold: '保持通话', call_resume: '恢复通话', call_pickup: '代接', call_dismiss: '移出通话组',
+    call_return: '移出通话组，回到席位',
     call_transfer: '转接', call_admit: '电话接入通话组', call_show: '向通话对方发送画面',
   },
 }
@@ -130,6 +131,7 @@ export const en: typeof zh = {
     break_in: 'break-in', force_clear: 'force-clear', monitor: 'monitor', call_place: 'place call',
     call_answer: 'answer call', call_hang: 'hang up', call_hold: 'hold call', call_resume: 'resume call',
     call_pickup: 'pick up call', call_dismiss: 'take phone out of group', call_transfer: 'transfer call',
+    call_return: 'take call from group to desk',
     call_admit: 'let phone into group', call_show: 'send video to a call',
   },
 }

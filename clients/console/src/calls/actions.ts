@@ -35,8 +35,9 @@ export function actionsOf(c: CallInfo): { take?: Action; others: Action[]; hang?
   const withTarget = (verb: 'transfer' | 'admit') => action(verb, () => openDialog(TransferDialog, { call: c, verb }))
   /** It asks first about a call that is somebody else's. */
   const ending = (verb: 'hang' | 'dismiss', asks: boolean) => action(verb, async () => {
-    const question = verb === 'dismiss' && c.returns ? 'calls.dismiss_returns' : `calls.${verb}_sure`
-    if (!asks || await ask(t(question, { who, by: useRecord().personOf(c.by) }), t(`calls.${verb}`), true)) await calls.act(c.id, verb)
+    const returns = verb === 'dismiss' && c.returns
+    const question = t(returns ? 'calls.dismiss_returns' : `calls.${verb}_sure`, { who, by: useRecord().personOf(c.by) })
+    if (!asks || await ask(question, t(`calls.${verb}`), true)) await calls.act(c.id, returns ? 'return' : verb)
   })
   const hasMic = !!c.talk && useFloor().micAt === c.talk
   const mayHang = mine || (rings && !calls.waitsOutside(c)) || session.has('force_clear')

@@ -174,7 +174,7 @@ export const useCalls = defineStore('calls', () => {
 
   async function act(
     id: ID,
-    verb: 'answer' | 'hang' | 'hold' | 'resume' | 'pickup' | 'transfer' | 'admit' | 'dismiss' | 'show',
+    verb: 'answer' | 'hang' | 'hold' | 'resume' | 'pickup' | 'transfer' | 'admit' | 'dismiss' | 'return' | 'show',
     body: object = {},
   ): Promise<CallInfo | undefined> {
     const call = live.get(id)
