@@ -176,7 +176,7 @@ func TestEachSiteGivesOnlyItsOwnHalfOfASpareLink(t *testing.T) {
 	for i, site := range sites {
 		n, dish := site.Nodes[0], freeAddress(t, "udp")
 		card := peer.BeidouCard{Number: uint32(242281 + i), Generation: 2, Period: time.Second, Level: 3, Bits: 628}
-		noError(t, setUp(n, t, n.ID, "vsat", 0, fmt.Sprintf(`"listen":%[1]q,"announce":%[1]q`, dish), ``))
+		noError(t, setUp(n, t, n.ID, "vsat", 0, fmt.Sprintf(`"listen":%q`, dish), ``))
 		noError(t, setUp(n, t, n.ID, "beidou", 0,
 			fmt.Sprintf(`"name":"北斗","port":%q,"card":%d`, deviceServer(t, sky.Terminal(card)), card.Number), ``))
 	}

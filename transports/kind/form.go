@@ -2,7 +2,7 @@ package kind
 
 import "github.com/guantong-net/guantong/fusion/duty/problem"
 
-// Form lets an administrator set devices up on a page. What is filled in becomes an entry of the configuration, and
+// Form lets an administrator set devices up on a page. A filled form becomes an entry of the configuration, and
 // passes the same checks. Only the keys in Fields can be set so: leave out those that name a program or a file.
 type Form struct {
 	Title problem.Phrase
@@ -28,6 +28,9 @@ type Field struct {
 	Input   Input
 	Choices []Choice // if there are any, nothing else can be set
 	Columns []Field  // of a list of structs
+	// Announces is the key of a listening address. An empty field takes that address, and is refused if that names
+	// no single host.
+	Announces string
 
 	Required bool
 	Rare     bool // it is folded away at first
@@ -98,3 +101,6 @@ func (f Field) Seldom() Field { f.Rare = true; return f }
 
 // Aside returns the field as a harmless one.
 func (f Field) Aside() Field { f.Harmless = true; return f }
+
+// Announcing returns the field as the one that tells others of a listening address.
+func (f Field) Announcing(key string) Field { f.Announces = key; return f }

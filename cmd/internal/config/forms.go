@@ -8,7 +8,7 @@ import (
 	"github.com/guantong-net/guantong/transports/kind"
 )
 
-// Forms lists all that can be set up on a page. What another form's entry may name comes before that.
+// Forms lists all that can be set up on a page. A form comes before those whose entries may name its own.
 func (p Program) Forms() []kind.Form {
 	list := []kind.Form{trunkForm()}
 	for _, k := range p.AllKinds() {
@@ -22,12 +22,14 @@ func (p Program) Forms() []kind.Form {
 }
 
 func trunkForm() kind.Form {
-	return kind.Form{Key: "telephone.trunks", Title: problem.Say("电话中继、视频会议（SIP）", "Trunk or video conference (SIP)"),
+	return kind.Form{Key: "telephone.trunks",
+		Title: problem.Say("电话中继、视频会议（SIP）", "Trunk or video conference (SIP)"),
 		Fields: []kind.Field{
 			kind.CommonField("name"),
 			kind.Ask("hosts", "对方的地址和端口", "Its addresses").Like("10.0.0.1:5060").Must().
 				Say("可填多个，靠前的优先。", "The preferred one first."),
-			kind.Ask("transport", "传输方式", "Transport").Say("留空则为 UDP。", "Empty: UDP.").OneOf(plainOptions("udp", "tcp", "tls")...),
+			kind.Ask("transport", "传输方式", "Transport").Say("留空则为 UDP。", "Empty: UDP.").
+				OneOf(plainOptions("udp", "tcp", "tls")...),
 			kind.Ask("register", "向对方注册", "Register there"),
 			kind.Ask("user", "账号", "User"), kind.Ask("password_file", "口令", "Password"),
 			kind.CommonField("entry"),

@@ -1,6 +1,7 @@
 package forms
 
 import (
+	"net"
 	"encoding/json"
 	"fmt"
 	"reflect"
@@ -10,6 +11,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/input/yamlfile"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -29,10 +31,14 @@ func (all Forms) Add(config reflect.Value, site fusion.Site, x state.Equipment, 
 	if err := json.Unmarshal([]byte(x.Settings), &stored); err != nil {
 		return err
 	}
-	// What it names may be unplugged or deleted by now. Its state then says so.
-	anything := Surroundings{Site: site, HasPort: isPort, HasSound: isSound, Has: func(string, fusion.Number) bool { return true }}
+	// Its port or its group may be gone by now. Its state then says so.
+	anything := Surroundings{Site: site, HasPort: isPort, HasSound: isSound,
+		Has: func(string, fusion.Number) bool { return true }}
 	settings, err := read(f.fields, stored, anything, "")
 	if err != nil {
+		return err
+	}
+	if err := f.announce(settings); err != nil {
 		return err
 	}
 	target := yamlfile.Find(config, f.Key)
@@ -43,6 +49,23 @@ func (all Forms) Add(config reflect.Value, site fusion.Site, x state.Equipment, 
 	reflect.Copy(list, target)
 	target.Set(list)
 	return f.fill(list.Index(list.Len()-1), settings, x.Secrets, files)
+}
+
+// announce fills the empty fields that announce a listening address. Without them nobody would dial the device.
+func (f Form) announce(settings Settings) error {
+	for _, x := range f.fields {
+		listen, _ := settings[x.Announces].(string)
+		host, _, err := net.SplitHostPort(input.Plain(listen))
+		if err != nil || settings[x.Key] != nil {
+			continue // the configuration's check refuses a wrong address
+		}
+		if host == "" || net.ParseIP(host).IsUnspecified() {
+			return mistake(x.Key, "setting_wrong", "other sites can't dial %q: fill this in, or listen at one address",
+				listen)
+		}
+		settings[x.Key] = listen
+	}
+	return nil
 }
 
 // fill reads each value as a file's is read. One at a time, so that an error has its field.
@@ -78,5 +101,6 @@ func (f field) asInFile(value any) any {
 		return value
 	}
 	program := map[kind.Input]string{kind.Recording: "arecord", kind.Playing: "aplay"}[f.Input]
-	return []string{program, "-q", "-D", fmt.Sprint(value), "-t", "raw", "-f", "S16_LE", "-r", "16000", "-c", "1", "--buffer-time=80000"}
+	return []string{program, "-q", "-D", fmt.Sprint(value), "-t", "raw", "-f", "S16_LE", "-r", "16000", "-c", "1",
+		"--buffer-time=80000"}
 }
