@@ -9,6 +9,7 @@ import (
 
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/duty/problem"
 	"github.com/guantong-net/guantong/fusion/quota"
 )
 
@@ -17,13 +18,23 @@ var (
 	errNotFound = fusion.E(fusion.NotFound, "no_such_call", "there is nothing at this address")
 )
 
+// wordedError has a text for the reader of a page.
+type wordedError interface {
+	error
+	Said() problem.Phrase
+}
+
 // wireFault turns any error into a fault. It leaves out the details of internal errors, which could reveal
 // too much.
 func wireFault(err error) wire.Fault {
 	var e *fusion.Error
 	switch {
 	case errors.As(err, &e) && e.Fault != fusion.Broken:
-		return wire.Fault{Fault: e.Fault.String(), Reason: e.Reason, Detail: wire.Explain(e.Reason, e.Detail)}
+		f := wire.Fault{Fault: e.Fault.String(), Reason: e.Reason, Detail: wire.Explain(e.Reason, e.Detail)}
+		if worded, ok := errors.AsType[wordedError](err); ok {
+			f.Said = worded.Said()
+		}
+		return f
 	case errors.As(err, &e):
 		return wire.Fault{Fault: e.Fault.String(), Reason: e.Reason}
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):

@@ -80,19 +80,21 @@ type EquipmentState struct {
 	State    string    `json:"state,omitempty"`    // as in ReloadChange; missing: it has no state of its own
 	Fault    string    `json:"fault,omitempty"`    // as in GatewayState
 	Why      string    `json:"why,omitempty"`      // the fault in one line
-	Testable bool      `json:"testable,omitempty"` // it has a test
+	// Test is missing if it has none; one of: radio, watch, text, link, probe
+	Test string `json:"test,omitempty"`
 }
 
 // EquipmentTest asks for the test of a device.
 type EquipmentTest struct {
 	Name     string `json:"name"`               // the device's
-	Transmit bool   `json:"transmit,omitempty"` // a radio also transmits, and is out of service meanwhile
+	Transmit bool   `json:"transmit,omitempty"` // a radio or a link also transmits; a radio can't talk meanwhile
+	To       string `json:"to,omitempty"`       // the mobile number that the test text sends an SMS to
 }
 
-// EquipmentFinding is one result of a test, in English.
+// EquipmentFinding is one result of a test.
 type EquipmentFinding struct {
-	Name   string `json:"name"`             // what was looked at
-	Value  string `json:"value"`            // what was found
-	Good   bool   `json:"good"`             // it is as it should be
-	Advice string `json:"advice,omitempty"` // what to change
+	Name   problem.Phrase `json:"name"`            // what was looked at
+	Value  problem.Phrase `json:"value"`           // what was found
+	Good   bool           `json:"good"`            // it is as it should be
+	Advice problem.Phrase `json:"advice,omitzero"` // what to change
 }

@@ -3,6 +3,7 @@ package wire
 import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/drawing/summary"
+	"github.com/guantong-net/guantong/fusion/duty/problem"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -421,6 +422,8 @@ type Fault struct {
 	Fault  string `json:"fault"`            // the class of the error, which decides the HTTP status
 	Reason string `json:"reason"`           // a stable word for programs, such as group_unknown
 	Detail string `json:"detail,omitempty"` // English for people; it may change
+	// Said is the refusal of a device's form in both languages, with the form's labels in place of keys.
+	Said problem.Phrase `json:"said,omitzero"`
 }
 
 // Refusal answers a request that wasn't carried out.

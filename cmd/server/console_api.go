@@ -15,6 +15,7 @@ import (
 	"github.com/guantong-net/guantong/clients/enrolment"
 	"github.com/guantong-net/guantong/cluster"
 	"github.com/guantong-net/guantong/cluster/forward"
+	"github.com/guantong-net/guantong/cmd/internal/health"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/nodes/gossip"
@@ -86,7 +87,8 @@ func (s *server) openConsole(ctx context.Context) error {
 		Warnings: s.warnings.sender.Receive, Forecast: s.warnings.sender.Forecast, Calling: s.warnings.sender,
 		PreviewSpeech: s.warnings.gateways.voice.Preview,
 		Gateways:      s.equipment.gateways.All, Texters: s.equipment.texters, Reloader: s.equipment.reloader,
-		Texted: s.equipment.texted.Of, Fleet: s.equipment.fleet, Equipment: equipmentPages{s.equipment.reloader},
+		Texted: s.equipment.texted.Of, Fleet: s.equipment.fleet,
+		Equipment: equipmentPages{s.equipment.reloader, func() *health.Checkups { return s.health.checkups }},
 
 		JoinCodes: joinCodes{&s.core, &s.enrolment},
 		FirstPage: &firstPage{core: &s.core, hasher: s.people.hasher, leave: s.leaveTrial},

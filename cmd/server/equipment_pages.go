@@ -2,7 +2,6 @@ package server
 
 import (
 	"cmp"
-	"context"
 	"os"
 	"slices"
 	"time"
@@ -10,17 +9,22 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/cmd/internal/devices"
 	"github.com/guantong-net/guantong/cmd/internal/forms"
+	"github.com/guantong-net/guantong/cmd/internal/health"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/transports"
 )
 
 // equipmentPages serves the page on which devices are set up. It implements api.Equipment.
-type equipmentPages struct{ *reloader }
+type equipmentPages struct {
+	*reloader
+	checkups func() *health.Checkups
+}
 
 func (p equipmentPages) Forms() []wire.EquipmentForm { return p.forms.Describe() }
 
-func (p equipmentPages) Prepare(old state.Equipment, q wire.EquipmentChange, node string) (x state.Equipment, err error) {
+func (p equipmentPages) Prepare(old state.Equipment, q wire.EquipmentChange,
+	node string) (x state.Equipment, err error) {
 	form, err := p.forms.Of(q.Form)
 	if err != nil {
 		return x, err
@@ -28,10 +32,11 @@ func (p equipmentPages) Prepare(old state.Equipment, q wire.EquipmentChange, nod
 		return x, fusion.E(fusion.NotFound, "node_unknown", "there is no node %.60q", node)
 	}
 	if x, err = form.Change(old, q, node, p.surroundings()); err != nil {
-		return x, err
+		return x, form.Word(err)
 	}
 	x.Added = cmp.Or(x.Added, state.MillisOf(time.Now()))
-	return x, p.try(x.ID, []state.Equipment{x}, func(err error) error { return form.Blame(err, &p.secrets) })
+	blame := func(err error) error { return form.Blame(err, &p.secrets) }
+	return x, form.Word(p.try(x.ID, []state.Equipment{x}, blame))
 }
 
 func (p equipmentPages) CheckRemoval(id fusion.ID) error {
@@ -85,10 +90,11 @@ func (p equipmentPages) surroundings() forms.Surroundings {
 
 func (p equipmentPages) Here() wire.NodeEquipment {
 	now := p.inForce.Load()
-	out := wire.NodeEquipment{Node: p.equipment.cfg.Node, Devices: slices.Clone(now.inFile), Waiting: now.waitsFor, Error: now.failure,
-		Ports: forms.Ports(os.DirFS("/")), Sounds: forms.Sounds(os.DirFS("/"))}
+	out := wire.NodeEquipment{Node: p.equipment.cfg.Node, Devices: slices.Clone(now.inFile), Waiting: now.waitsFor,
+		Error: now.failure, Ports: forms.Ports(os.DirFS("/")), Sounds: forms.Sounds(os.DirFS("/"))}
 	for _, x := range now.all {
-		out.Devices = append(out.Devices, wire.EquipmentState{ID: x.ID, Revision: x.Revision, Form: x.Form, Name: x.Name})
+		out.Devices = append(out.Devices, wire.EquipmentState{ID: x.ID, Revision: x.Revision, Form: x.Form,
+			Name: x.Name})
 	}
 	for i := range out.Devices {
 		d := &out.Devices[i]
@@ -96,23 +102,8 @@ func (p equipmentPages) Here() wire.NodeEquipment {
 			d.State, d.Fault, d.Why = "faulty", transports.FaultMisconfigured, why
 		} else if gw := p.equipment.gateways.Find(d.Name); gw != nil {
 			d.State, d.Fault, d.Why = p.equipment.conditionOf(gw)
-			_, d.Testable = gw.(transports.Tester)
+			d.Test = p.testOf(*d)
 		}
 	}
 	return out
-}
-
-func (p equipmentPages) Test(ctx context.Context, q wire.EquipmentTest) (list []wire.EquipmentFinding, _ error) {
-	tester, can := p.equipment.gateways.Find(q.Name).(transports.Tester)
-	if !can {
-		return nil, fusion.E(fusion.NotFound, "equipment_untestable", "this node has no such device with a test")
-	}
-	found, err := tester.Test(ctx, transports.Trial{Listen: 5 * time.Second, Transmit: q.Transmit}, func(string) {})
-	if err != nil {
-		return nil, fusion.E(fusion.Conflict, "equipment_untested", "%v", err)
-	}
-	for _, f := range found {
-		list = append(list, wire.EquipmentFinding(f))
-	}
-	return list, nil
 }

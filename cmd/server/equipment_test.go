@@ -158,6 +158,43 @@ func TestDevicesOfThePageAndOfTheFileGoTogetherAndOutliveARestore(t *testing.T) 
 	s.checkWarningGoesBy(sms)
 }
 
+// testDevice presses a device's button, and returns the findings in Chinese.
+func testDevice(t *testing.T, n *siteNode, q wire.EquipmentTest) (text string) {
+	t.Helper()
+	found := callAPI[struct{ Items []wire.EquipmentFinding }](t, n, http.MethodPost, "/equipment/test", q)
+	for _, f := range found.Items {
+		text += fmt.Sprintln(f.Good, f.Name.Zh, f.Value.Zh)
+	}
+	return text
+}
+
+func TestAnOperatorATrunkAndACameraAreTestedOnThePage(t *testing.T) {
+	t.Parallel()
+	s, sms := newReloadScene(t), outside.NewSMSGateway(func(x outside.Text) string {
+		return map[bool]string{true: "ok", false: "blocked"}[x.To == "13900000700"]
+	})
+	defer sms.Close()
+	s.awaitUpgraded()
+	s.check(setUp(s.node, t, "", "telephone.trunks", 0, fmt.Sprintf(`"name":"pstn","hosts":[%q]`, s.node.SIP), ``))
+	s.check(setUp(s.node, t, "", "warnings_out.sms_gateways", 0, smsSettings(sms)+`,"pull.every":"-1s"`,
+		`"token_file":"`+pageSecret+`"`))
+	s.check(setUp(s.node, t, s.node.ID, "cameras.called", 0,
+		`"name":"大坝","address":"rtsp://`+sms.Listener.Addr().String()+`/1"`, ``))
+	s.awaitEquipment(s.node, "pstn works", "sms untried", "大坝 faulty")
+	for _, c := range []struct{ name, to, want string }{
+		{"sms", "13900000701", "false 测试短信"}, {"sms", "139 0000 0700", "true 测试短信 平台已接收"},
+		{"pstn", "", "true 询问对方（SIP OPTIONS） 对方答复 200"}, {"大坝", "", "false 画面 没有收到画面"},
+	} {
+		if got := testDevice(t, s.node, wire.EquipmentTest{Name: c.name, To: c.to}); !strings.HasPrefix(got, c.want) {
+			t.Errorf("got %q, want %q", got, c.want)
+		}
+	}
+	s.awaitEquipment(s.node, "pstn works", "sms works", "大坝 faulty")
+	if len(sms.Got()) != 1 {
+		t.Error(sms.Got())
+	}
+}
+
 // deviceServer offers a Beidou terminal as a serial device server does.
 func deviceServer(t *testing.T, terminal *peer.BeidouTerminal) (address string) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -188,5 +225,11 @@ func TestEachSiteGivesOnlyItsOwnHalfOfASpareLink(t *testing.T) {
 			})
 		})
 		(&gatewayScene{realSite: site}).awaitEquipment(site.Nodes[0], "vsat works", "北斗")
+	}
+	for _, name := range []string{"vsat", "北斗"} {
+		got := testDevice(t, county.Nodes[0], wire.EquipmentTest{Name: name, Transmit: true})
+		if !strings.Contains(got, "的链路 对方已应答") || strings.Contains(got, "false") {
+			t.Errorf("%s: %s", name, got)
+		}
 	}
 }

@@ -65,8 +65,9 @@ func (s Settings) Config(stations []Station, zone *time.Location) (Config, error
 		}
 		return c, errors.Join(errs...)
 	}
-	_, _, err := net.SplitHostPort(s.Rig)
-	errs = append(errs, err)
+	if _, _, err := net.SplitHostPort(s.Rig); err != nil {
+		errs = append(errs, fmt.Errorf("rig: %w", err))
+	}
 	c.Tuner = &Tuner{Rig: rig.New(s.Rig), Zone: zone, Keys: s.Keys}
 	for _, h := range s.Plan {
 		at, err := time.Parse("15:04", h.From)

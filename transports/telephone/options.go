@@ -36,3 +36,23 @@ func (t *trunk) sendOptions(ctx context.Context, d *dialog) (err error) {
 	}
 	return asNoAnswer(err)
 }
+
+// PingTrunk sends OPTIONS to a trunk's addresses, and returns the status of the first answer.
+func (s *Server) PingTrunk(ctx context.Context, name string) (status int, err error) {
+	t := s.trunk(name)
+	if t == nil {
+		return 0, errNoName
+	}
+	err = t.noAddress()
+	d := t.newCheckDialog()
+	for _, a := range t.addrsInConfigOrder() {
+		t.directTo(d, a)
+		try, cancel := context.WithTimeout(ctx, s.cfg.Timers.PingTimeout)
+		res, failure := s.roundTrip(try, s.inDialog(d, sip.OPTIONS, nextCSeq))
+		cancel()
+		if err = failure; err == nil {
+			return res.StatusCode, nil
+		}
+	}
+	return 0, err
+}

@@ -37,6 +37,12 @@ func (f Form) Blame(err error, files *SecretFiles) error {
 			}
 		}
 	}
+	if said, _, _ := find(refusals, text, true); strings.HasPrefix(said.Zh, "[") { // it begins with its field
+		named := namedField.FindStringSubmatch(said.Zh)[1]
+		if _, isField := f.label(named); isField {
+			key = named
+		}
+	}
 	if key == "" {
 		return fusion.E(fusion.BadRequest, "equipment_wrong", "%s", text)
 	}

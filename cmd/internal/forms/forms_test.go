@@ -117,6 +117,7 @@ func TestAMistakeIsRefusedWithItsFieldAndNothingNamesAProgramOrAFile(t *testing.
 		{"sip_radios", `"name":"key","unit":871,"groups":[1],"lead":"9s"`, "setting_wrong lead"},
 		{"vsat", `"listen":"[::]:7401"`, "setting_wrong announce"},
 		{"vsat", `"listen":":7401"`, "setting_wrong announce"},
+		{"telephone.classes", `"name":"c","prefixes":[{"digits":"9","trunk":"none"}]`, "setting_wrong prefixes.trunk"},
 		{"vsat", `"listen":"7401"`, "setting_wrong listen"},
 		{"analogue", radio + `"key":"vox"`, "setting_wrong play"},
 		{"usrp", `"name":"u","groups":[1],"listen":"34001","bridge":"10.0.0.7:1"`, "setting_wrong listen"},

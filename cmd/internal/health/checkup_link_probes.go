@@ -5,10 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
+	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/duty/checkup"
+	"github.com/guantong-net/guantong/fusion/duty/problem"
 	"github.com/guantong-net/guantong/fusion/relay"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/transports/internet"
@@ -88,4 +91,50 @@ func (s *Links) probeLink(ctx context.Context, p relay.Path, wait time.Duration)
 	}
 	s.LinkErrors.Note(p.Site, p.Bearer, errors.New(fusion.DetailOf(err)))
 	return checkup.Finding{Cause: checkup.NoEcho}
+}
+
+// maxThinProbes keeps a test from filling a Beidou card's sending slots for long.
+const maxThinProbes = 3
+
+// TestLinks probes the links of one device of this node.
+func (s *Checkups) TestLinks(ctx context.Context, device string, wait time.Duration) []wire.EquipmentFinding {
+	bearer, _ := s.Devices.Bearer(device) // a modem for wide links has its bearer's name
+	links := slices.DeleteFunc(s.Links.checkedLinks(s.inventory()), func(l checkedLink) bool {
+		return l.site == 0 || (l.device != device && (bearer.Modem == "" || l.Kind != device))
+	})
+	found := make([]wire.EquipmentFinding, len(links))
+	var probing sync.WaitGroup
+	thin := 0
+	for i, l := range links {
+		f := &found[i]
+		f.Name = problem.Say("到{0}的链路", "link to {0}").With(s.Data.SiteName(l.site))
+		if l.path.Thin {
+			thin++
+		}
+		switch {
+		case l.path.Link == 0:
+			f.Good, f.Value, f.Advice = s.Links.missingLink(l).Send(ctx).Words()
+		case l.path.Thin && thin > maxThinProbes:
+			f.Value = problem.Say("没有试：一次只试 {0} 条", "not tried: a test probes only {0}").With(maxThinProbes)
+			f.Advice = problem.Say("汛前检查会试全部链路。", "A checkup probes them all.")
+		default:
+			probing.Go(func() { f.Good, f.Value, f.Advice = s.Links.probeBriefly(ctx, l.path, wait) })
+		}
+	}
+	probing.Wait()
+	return found
+}
+
+// probeBriefly notes no error of the link, since a slow one may need longer than a page waits.
+func (s *Links) probeBriefly(ctx context.Context, p relay.Path,
+	wait time.Duration) (passed bool, found, do problem.Phrase) {
+	switch err := s.Relay.Probe(ctx, p, wait); {
+	case err == nil:
+		return checkup.Finding{Cause: checkup.Echoed}.Words()
+	case errors.Is(err, relay.ErrNoEcho):
+		return false, problem.Say("{0}内对方没有应答", "No answer within {0}").With(wait),
+			problem.Say("北斗、短波可能需要更久，请再做一次汛前检查，它等得更久。",
+				"Beidou and shortwave may need longer. Run a checkup, which waits longer.")
+	}
+	return checkup.Finding{Cause: checkup.NoLink}.Words()
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/duty/problem"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -54,6 +55,12 @@ func Known(t Thing, cause, detail string) Probe {
 
 func (t Thing) line(node string) state.CheckupLine {
 	return state.CheckupLine{Key: t.Key, Kind: t.Kind, Name: t.Name, Node: node, Result: state.CheckupPending}
+}
+
+// Words says whether the probe has passed, what it has found, and what to do.
+func (f Finding) Words() (passed bool, found, do problem.Phrase) {
+	c := causes[f.Cause]
+	return c.result == state.CheckupPassed, c.found, c.do
 }
 
 func (f Finding) settle(l state.CheckupLine) state.CheckupLine {

@@ -47,6 +47,12 @@ func (s Settings) TextAddress(t notify.Texter) string {
 	return number
 }
 
+// TestText returns the text that tests a gateway of a node.
+func TestText(gateway, node string, id fusion.ID, to string, expires time.Time) notify.Text {
+	return notify.Text{ID: id, To: to, Level: fusion.Routine, Expires: expires, Purpose: notify.ForCheckup,
+		Text: "汛前检查测试，无需回复。" + fusion.Shorten(gateway+" "+node, 48)}
+}
+
 // SendText sends a test through a gateway of a node, and waits for the network's delivery report.
 func (s Settings) SendText(ctx context.Context, t notify.Texter, node string, id fusion.ID) Finding {
 	to := s.TextAddress(t)
@@ -57,10 +63,9 @@ func (s Settings) SendText(ctx context.Context, t notify.Texter, node string, id
 	defer cancel()
 	expires, _ := ctx.Deadline()
 	report := make(chan bool, 1)
-	err := t.Send(ctx, notify.Text{ID: id, To: to, Level: fusion.Routine, Expires: expires, Purpose: notify.ForCheckup,
-		Text:      "汛前检查测试，无需回复。" + fusion.Shorten(t.Name()+" "+node, 48),
-		Delivered: func(ok bool) { report <- ok }})
-	if err != nil {
+	text := TestText(t.Name(), node, id, to, expires)
+	text.Delivered = func(ok bool) { report <- ok }
+	if err := t.Send(ctx, text); err != nil {
 		detail := strings.ReplaceAll(fusion.DetailOf(err), to, "…")
 		if fusion.FaultOf(err) == fusion.Busy {
 			return Finding{InUse, detail}

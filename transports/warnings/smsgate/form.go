@@ -28,7 +28,8 @@ func accountFields() []kind.Field {
 		kind.Ask("sign", "短信签名", "Signature").Aside().Say("不带【】。云 MAS 填签名编码。", "Without brackets. For MAS, its code."),
 		kind.Ask("sender", "发送方", "Sender").Aside().
 			Say("云 MAS 的集团名称、腾讯云的 SdkAppId 或华为云的通道号。", "MAS's ecName, Tencent's SdkAppId, or Huawei's channel."),
-		kind.Ask("url", "接口地址", "Address").Say("列表中的平台可留空。", "A listed operator has a default."),
+		kind.Ask("url", "接口地址", "Address").
+			Say("阿里云、腾讯云可留空。云 MAS、华为云填平台给的地址。", "Aliyun and Tencent have a default. MAS and Huawei give you one."),
 		kind.Ask("templates", "已审核的模板", "Approved templates").Table(
 			kind.Ask("for", "用途", "For").Must().OneOf(purpose(notify.ForWarning, "预警", "warning"),
 				purpose(notify.ForUpdate, "预警更新", "update"), purpose(notify.ForLifting, "预警解除", "lifting"),
@@ -39,12 +40,17 @@ func accountFields() []kind.Field {
 			kind.Ask("id", "模板编号", "ID").Must(), kind.Ask("approved", "模板原文", "Wording"),
 			kind.Ask("variables", "变量", "Variables").Like("what={hazard}{colour}"),
 			kind.Ask("characters", "每个变量的字数", "Length of a variable")),
+		kind.Ask("pull.every", "回执和回复", "Reports and replies").Aside().OneOf(
+			kind.Option(usualPullEvery.String(), "由本站拉取（阿里云、腾讯云）", "We fetch them (Aliyun, Tencent)"),
+			kind.Option("-1s", "不接收：只发短信，回复的求助也收不到", "None: we only send, and miss replies that ask for help")).
+			Say("由平台推送的（云 MAS、华为云），此项留空，填写回调令牌。",
+				"If the operator posts them (MAS, Huawei), leave this empty, and fill in the token for callbacks."),
+		kind.Ask("callback.token_file", "回调令牌", "Token for callbacks").
+			Say("自拟至少 16 个随机字符，并把 https://本站地址:8443/gateways/名称/令牌 告诉平台。",
+				"Invent at least 16 random characters, and give the operator https://HOST:8443/gateways/NAME/TOKEN."),
 		kind.Ask("region", "地域", "Region").Seldom(),
-		kind.Ask("pull.every", "拉取回执和回复的间隔", "Fetch reports and replies every").Like("5s").Seldom(),
 		kind.Ask("pull.reports", "回执队列（阿里云）", "Queue of reports (Aliyun)").Seldom().Aside(),
 		kind.Ask("pull.replies", "回复队列（阿里云）", "Queue of replies (Aliyun)").Seldom().Aside(),
-		kind.Ask("callback.token_file", "回调令牌", "Token for callbacks").Seldom().
-			Say("平台把回执和回复推送到 /gateways/名称 时使用。", "The operator uses it at /gateways/NAME."),
 		kind.Ask("callback.url", "本站的回调地址（华为云）", "Our address for callbacks (Huawei)").Seldom(),
 	}
 }

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed, nextTick, reactive, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
 import { useRecord } from '../record/store'
 import { useDraft } from '../ui/draft'
 import DraftNote from '../ui/DraftNote.vue'
@@ -17,6 +18,7 @@ import { mistakeOf } from './values'
 /** Adds a device, or changes the old one. */
 const props = defineProps<{ form: EquipmentForm; old?: Equipment; nodes: NodeAnswer[] }>()
 const emit = defineEmits<{ saved: [Equipment]; close: [] }>()
+const { t } = useI18n()
 const record = useRecord()
 const id = props.old?.id ?? newID()
 const [content, draft] = useDraft(`equipment/${props.old?.id ?? props.form.key}`, () => ({
@@ -45,8 +47,9 @@ async function save(): Promise<void> {
     draft.clear()
     emit('saved', x)
   } catch (err) {
-    const { key, detail } = mistakeOf(err, props.form.fields.map((f) => f.key))
-    mistake.value = { key, text: [explain(err), detail].filter(Boolean).join(': ') }
+    const { key, said } = mistakeOf(err, props.form.fields.map((f) => f.key))
+    const what = explain(err)
+    mistake.value = { key, text: said ? t('equipment.mistake', { what, how: say(said) }) : what }
     if (rare.some((f) => f.key === key)) showsRare.value = true
     await nextTick()
     element.value?.querySelector('[role=alert]')?.scrollIntoView({ block: 'center' })

@@ -14,7 +14,7 @@ import type { Equipment, EquipmentForm } from '../wire/types'
 import EquipmentDialog from './EquipmentDialog.vue'
 import { useEquipment } from './follow'
 import type { Row, Standing } from './rows'
-import { rowsOf } from './rows'
+import { rowsOf, testPlaces } from './rows'
 import TestDialog from './TestDialog.vue'
 
 const { t, te } = useI18n()
@@ -22,7 +22,7 @@ const { forms, stored, nodes, failure, loaded, load } = useEquipment()
 const rows = computed(() => rowsOf(stored.value, nodes.value))
 const choosing = ref(false)
 const editing = shallowRef<{ form: EquipmentForm; old?: Equipment }>()
-const testing = shallowRef<{ name: string; node: string }>()
+const testing = shallowRef<{ name: string; standings: Standing[] }>()
 const formOf = (key: string) => forms.value.find((f) => f.key === key)
 const addable = computed(() => forms.value.filter((f) => !f.single || !rows.value.some((r) => r.form === f.key)))
 function titleOf(r: Row): string {
@@ -33,7 +33,6 @@ function wordOf(s: Standing): string {
   if (!s.fault) return t(`equipment.${s.word}`)
   return te(`gateways.fault.${s.fault}`) ? t(`gateways.fault.${s.fault}`) : s.fault
 }
-const testNode = (r: Row) => (r.standings.find((s) => s.testable && s.level === 'good') ?? r.standings.find((s) => s.testable))?.node
 function add(form: EquipmentForm): void {
   choosing.value = false
   editing.value = { form }
@@ -68,7 +67,10 @@ async function remove(x: Equipment): Promise<void> {
     <div class="scroll">
       <table v-if="rows.length">
         <thead>
-          <tr><th>{{ $t('equipment.name') }}</th><th>{{ $t('equipment.form') }}</th><th>{{ $t('equipment.state') }}</th><th></th></tr>
+          <tr>
+            <th>{{ $t('equipment.name') }}</th><th>{{ $t('equipment.form') }}</th><th>{{ $t('equipment.state') }}</th>
+            <th><span class="sr">{{ $t('equipment.actions') }}</span></th>
+          </tr>
         </thead>
         <tbody>
           <tr v-for="r in rows" :key="r.key" :data-testid="`equipment-row-${r.name}`">
@@ -82,7 +84,10 @@ async function remove(x: Equipment): Promise<void> {
               </div>
             </td>
             <td class="row-actions">
-              <button v-if="testNode(r)" class="small" data-testid="equipment-test" @click="testing = { name: r.name, node: testNode(r)! }">
+              <button
+                v-if="testPlaces(r).length" class="small" data-testid="equipment-test"
+                @click="testing = { name: r.name, standings: testPlaces(r) }"
+              >
                 {{ $t('equipment.test') }}
               </button>
               <template v-if="r.stored">

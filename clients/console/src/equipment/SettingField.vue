@@ -11,6 +11,7 @@ const value = defineModel<unknown>()
 const items = computed(() => (Array.isArray(value.value) ? value.value as unknown[] : []))
 const rows = computed(() => items.value as Settings[])
 const label = computed(() => say(props.field.label))
+const hasFormat = computed(() => ['duration', 'pairs'].includes(props.field.type) && !props.field.choices)
 function setItem(index: number, item: unknown): void {
   const list = [...items.value]
   list[index] = item
@@ -50,9 +51,9 @@ function toggle(choice: string): void {
       </template>
       <SettingInput v-else v-model="value" :field="field" :hardware="hardware" :kept="kept" :required="field.required && !kept" />
     </template>
-    <small v-if="field.hint || field.type === 'duration' || field.type === 'pairs'" class="dim">
+    <small v-if="field.hint || hasFormat" class="dim">
       {{ field.hint && say(field.hint) }}
-      {{ field.type === 'duration' || field.type === 'pairs' ? $t(`equipment.${field.type}`) : '' }}
+      {{ hasFormat ? $t(`equipment.${field.type}`) : '' }}
     </small>
     <p v-if="mistake" class="warn" role="alert">{{ mistake }}</p>
   </div>

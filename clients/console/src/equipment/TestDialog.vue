@@ -1,38 +1,69 @@
 <script setup lang="ts">
-import { shallowRef } from 'vue'
+import { computed, ref, shallowRef } from 'vue'
+import { explainWhy } from '../gateways/why'
 import { useBusy } from '../ui/busy'
 import Modal from '../ui/Modal.vue'
+import { say } from '../ui/phrase'
 import { query, send } from '../wire/http'
-import type { EquipmentFinding, List } from '../wire/types'
+import type { EquipmentFinding, List, Phrase } from '../wire/types'
+import type { Standing } from './rows'
 
 const TEST_MS = 60e3
 
-const props = defineProps<{ name: string; node: string }>()
+/** The test runs at one of the standings' nodes, by default the first. */
+const props = defineProps<{ name: string; standings: Standing[] }>()
 const emit = defineEmits<{ close: [] }>()
 const { busy, run } = useBusy()
+const node = ref(props.standings[0].node)
+const kind = computed(() => props.standings[0].test!)
+const mayTransmit = computed(() => kind.value === 'radio' || kind.value === 'link')
+const to = ref('')
 const found = shallowRef<EquipmentFinding[]>([])
 const test = (transmit: boolean) => run(async () => {
   found.value = []
-  const body = JSON.stringify({ name: props.name, transmit })
-  const answer = await send('POST', `/equipment/test${query({ node: props.node })}`, body, { 'Content-Type': 'application/json' }, TEST_MS)
+  const body = JSON.stringify({ name: props.name, transmit, to: to.value.trim() || undefined })
+  const path = `/equipment/test${query({ node: node.value })}`
+  const answer = await send('POST', path, body, { 'Content-Type': 'application/json' }, TEST_MS)
   found.value = (await answer.json() as List<EquipmentFinding>).items ?? []
 })
+/** A device's fault comes in one language, as in the list. */
+const words = (p?: Phrase) => (p && p.zh === p.en ? explainWhy(p.en) : p && say(p))
 </script>
 
 <template>
   <Modal :title="$t('equipment.test_of', { name })" wide @close="emit('close')">
-    <p class="dim" role="status">{{ $t(busy ? 'equipment.testing' : 'equipment.test_hint') }}</p>
+    <p class="dim" role="status">{{ $t(busy ? 'equipment.testing' : `equipment.test_hint.${kind}`) }}</p>
+    <form id="equipment-test" class="form" @submit.prevent="test(false)">
+      <label v-if="standings.length > 1" class="field">
+        <span>{{ $t('equipment.test_node') }}</span>
+        <select v-model="node" :disabled="busy" @change="found = []">
+          <option v-for="s in standings" :key="s.node" :value="s.node">{{ s.node }}</option>
+        </select>
+      </label>
+      <label v-if="kind === 'text'" class="field">
+        <span>{{ $t('equipment.test_to') }}</span>
+        <input v-model="to" type="tel" data-testid="equipment-to" />
+      </label>
+    </form>
     <table v-if="found.length" data-testid="equipment-findings">
       <tbody>
         <tr v-for="(f, i) in found" :key="i">
-          <td><span class="chip" :class="f.good ? 'good' : 'warn'">{{ $t(f.good ? 'equipment.good' : 'equipment.bad') }}</span></td>
-          <td>{{ f.name }}</td><td>{{ f.value }}</td><td class="dim">{{ f.advice }}</td>
+          <td>
+            <span class="chip" :class="f.good ? 'good' : 'warn'">
+              {{ $t(f.good ? 'equipment.good' : 'equipment.bad') }}
+            </span>
+          </td>
+          <td>{{ say(f.name) }}</td><td>{{ words(f.value) }}</td><td class="dim">{{ words(f.advice) }}</td>
         </tr>
       </tbody>
     </table>
     <template #actions>
-      <button :disabled="busy" data-testid="equipment-transmit" @click="test(true)">{{ $t('equipment.transmit') }}</button>
-      <button class="primary" :disabled="busy" data-testid="equipment-listen" @click="test(false)">{{ $t('equipment.listen') }}</button>
+      <button v-if="mayTransmit" :disabled="busy" data-testid="equipment-transmit" @click="test(true)">
+        {{ $t(kind === 'radio' ? 'equipment.transmit' : 'equipment.probe') }}
+      </button>
+      <button class="primary" form="equipment-test" :disabled="busy" data-testid="equipment-listen">
+        {{ $t(kind === 'radio' ? 'equipment.listen' : 'equipment.test') }}
+      </button>
     </template>
   </Modal>
 </template>

@@ -1,19 +1,19 @@
 import type { Level } from '../ui/level'
 import type { Equipment, EquipmentState, NodeEquipment } from '../wire/types'
 
-/** What a node has answered, or why it hasn't. */
+/** A node's answer, or why there is none. */
 export type NodeAnswer = NodeEquipment & { away?: string }
 
 /** How a device is at one node. word is a key under `equipment`, unless there is a fault. */
-export interface Standing { node: string; word: string; level: Level; fault?: string; why?: string; testable?: boolean }
+export interface Standing { node: string; word: string; level: Level; fault?: string; why?: string; test?: string }
 
 export interface Row { key: string; name: string; form: string; stored?: Equipment; standings: Standing[] }
 
 function standingOf(node: string, d: EquipmentState): Standing {
-  const { fault, why, testable } = d
-  if (d.state === 'faulty') return { node, word: 'faulty', level: 'bad', fault, why, testable }
-  if (d.state === 'works') return { node, word: 'works', level: 'good', testable }
-  return { node, word: d.state ? 'untried' : 'applied', level: 'dim', testable }
+  const { fault, why, test } = d
+  if (d.state === 'faulty') return { node, word: 'faulty', level: 'bad', fault, why, test }
+  if (d.state === 'works') return { node, word: 'works', level: 'good', test }
+  return { node, word: d.state ? 'untried' : 'applied', level: 'dim', test }
 }
 
 /** The state of an earlier revision says nothing about this one. */
@@ -40,4 +40,10 @@ export function rowsOf(stored: Equipment[], nodes: NodeAnswer[]): Row[] {
     }
   }
   return [...rows, ...inFiles.values()]
+}
+
+/** The nodes that can test a device. A test that succeeds ends an operator's fault, so that node comes first. */
+export function testPlaces(r: Row): Standing[] {
+  const isFirst = (s: Standing) => Number(s.level === (s.test === 'text' ? 'bad' : 'good'))
+  return r.standings.filter((s) => s.test).sort((a, b) => isFirst(b) - isFirst(a))
 }

@@ -1,4 +1,5 @@
 import { WireError } from '../wire/http'
+import type { Phrase } from '../wire/types'
 
 /** A field's value: a text, a number, a switch, or a list or map of those. */
 export type Settings = Record<string, unknown>
@@ -12,9 +13,8 @@ export function readPairs(text: string): Settings {
 }
 
 /** A refusal, with the field that its detail begins with. That is empty if it is none of the keys. */
-export function mistakeOf(err: unknown, keys: string[]): { key: string; detail: string } {
-  if (!(err instanceof WireError)) return { key: '', detail: '' }
+export function mistakeOf(err: unknown, keys: string[]): { key: string; said?: Phrase } {
+  if (!(err instanceof WireError)) return { key: '' }
   const key = keys.find((k) => err.detail.startsWith(`${k}: `) || err.detail.startsWith(`${k}.`)) ?? ''
-  const saysMore = ['setting_wrong', 'equipment_wrong', 'bad_configuration'].includes(err.reason)
-  return { key, detail: saysMore ? err.detail.slice(key ? err.detail.indexOf(': ') + 2 : 0) : '' }
+  return { key, said: err.said }
 }

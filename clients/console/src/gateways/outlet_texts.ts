@@ -20,7 +20,9 @@ export const zh = {
   },
   reason: { peer_web_page: '返回网页', peer_redirected: '被跳转', broadcast_uncertain: '答复无法识别' },
   why: {
-    unchecked: '配置中缺少 answer，无法核对运营商的答复', peer_said: '对方答复：{words}', no_speech: '朗读程序没有安装，或不能运行',
+    no_replies: '收不到回执和回复：请填写“回调令牌”，或在“回执和回复”中选择一项', peer_silent: '连不上对方，请检查地址和网络',
+    unchecked: '没有填写“答复中表示结果的字段”（answer），无法核对运营商的答复',
+    peer_said: '对方答复：{words}', no_speech: '朗读程序没有安装，或不能运行',
     balance: '向运营商查到的余额见下', push_contact: '配置项 push.contact 须使用公网域名，且不能有空格',
   },
   todo: {
@@ -29,7 +31,7 @@ export const zh = {
     paused: '对方要求暂停请求，到时自动重试。其间请从别的渠道留意预警，并请运维检查账户配额。',
     low_credit: '余额可能不够发一次预警。请尽快充值。',
     no_balance: '欠费时将无法提前发现。请运维检查网络和配置中的 balance。',
-    no_replies: '短信回复（包括求助）和回执收不到。重要的人请打电话核实，并请运维检查配置中的 pull 或 callback。',
+    no_replies: '短信回复（包括求助）和回执收不到。重要的人请打电话核实，并请运维检查它的“回执和回复”或“回调令牌”。',
     push_refused: '页面已关闭的手机可能收不到通知。请运维核对配置项 push.contact 和服务器时间。',
     sms_gateway_refused: '短信发不出去。请打电话通知“预警”页上无法送达的人，并通知运维。',
     no_results: '预警照常发出，但不知是否播出。请向平台值班员核实，并请运维检查 listen 的端口。',
@@ -67,6 +69,8 @@ export const en: typeof zh = {
   },
   reason: { peer_web_page: 'web pages', peer_redirected: 'redirects', broadcast_uncertain: 'unreadable answers' },
   why: {
+    no_replies: 'No report or reply arrives: fill in “Token for callbacks”, or choose in “Reports and replies”',
+    peer_silent: 'The other system can’t be reached: check its address and the network',
     unchecked: "The configuration lacks answer, so the operator's answers are not understood",
     peer_said: 'It answered: {words}', no_speech: 'The speech program is missing, or does not run',
     balance: 'The balance that the operator gives is below',
@@ -79,7 +83,7 @@ export const en: typeof zh = {
     paused: 'The service wants a pause, and is asked again after it. Have the account’s quota checked.',
     low_credit: 'The credit may not last for a warning. Top up the account soon.',
     no_balance: 'An empty account would go unnoticed. Check the network, and balance in the configuration.',
-    no_replies: 'Replies, even calls for help, do not arrive. Call those who matter, and have pull or callback checked.',
+    no_replies: 'Replies, even calls for help, do not arrive. Call those who matter, and have its settings checked.',
     push_refused: 'Phones whose page is closed may not be notified. Check push.contact and the server’s clock.',
     sms_gateway_refused: 'Texts cannot leave. Call the people who are not reached, and tell the operator.',
     broadcast_refused: "The warning may not be played. Call the platform's duty officer, and tell the operator.",

@@ -64,7 +64,7 @@ export const zh = {
       master_silent: '对端主站没有应答', master_password: '对端主站不接受口令', master_number: '对端主站不接受本站号码',
       master_name: '对端主站的域名查不到地址', port_taken: '端口打不开，可能被其他程序占用',
       modem_reset: '模块没有应答，正在重启它', modem_tuned: '调制解调器不支持所配的频率',
-      modem_simplex: '此热点只有一个接收机，请把 duplex 设为 false', pin: '没有插卡，或 PIN 码不对（见配置 pin_file）',
+      modem_simplex: '此热点只有一个接收机，请把 duplex 设为 false', pin: '没有插卡，或 PIN 码不对（见“卡的 PIN 码”）',
       no_network: '收不到网络，天线朝南方向须无遮挡', not_on: '发射机没有开启', not_keyed: '不能控制发射机',
       still_on: '发射机可能仍在发射，请立即到现场查看', node_silent: '它所接的节点没有消息',
       absent: '找不到此端口或程序', permission: '没有权限打开此端口', in_use: '端口被其他程序占用',

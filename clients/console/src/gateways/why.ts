@@ -60,9 +60,12 @@ const known: [RegExp, string][] = [
   [/^what it sends cannot be read/, 'camera_unreadable'],
   [/^somebody at \S+ was refused/, 'camera_sender_refused'],
   [/raise tak.max_clients$/, 'tak_full'], [/^a TAK device sends/, 'tak_offender'],
+  [/^without pull or callback/, 'no_replies'], [/^no sound comes, not even/, 'sound_in'],
+  [/^our sound isn't taken/, 'sound_out'], [/its RTP port refuses our sound/, 'line_rtp'],
   [/^the server is stopping/, 'camera_stopping'],
   [/no such file or directory|no such device/, 'absent'], [/permission denied/, 'permission'], [/resource busy/, 'in_use'], [/input\/output error/, 'io'],
   [/connection refused/, 'refused'], [/timeout|deadline exceeded/, 'timeout'],
+  [/^\S+ does not answer: /, 'peer_silent'],
 ]
 
 /** The translation key for a message. Unknown messages are shown as they are. */

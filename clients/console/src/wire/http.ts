@@ -3,10 +3,12 @@ import { newID } from './id'
 import { nodes } from './nodes'
 import { reach } from './reach'
 import type { SocketRequests } from './requests'
-import type { List } from './types'
+import type { List, Phrase } from './types'
 
 /** A refusal by the server, or a failure to reach it (fault cut_off, reason unreachable). */
 export class WireError extends Error {
+  /** The refusal in both languages, if the server has worded it. */
+  said?: Phrase
   constructor(readonly fault: string, readonly reason: string, readonly detail = '', readonly status = 0, readonly retryAfter = 0) {
     super(`${fault}: ${reason}${detail ? ': ' + detail : ''}`)
   }
@@ -29,8 +31,11 @@ export function preferSocket(requests: SocketRequests | undefined): void { overS
 async function errorOf(res: Response): Promise<WireError> {
   const retry = Number(res.headers.get('Retry-After') ?? 0)
   try {
-    const body = (await res.json()) as { error?: { fault?: string; reason?: string; detail?: string } }
-    if (body.error) return new WireError(body.error.fault ?? 'broken', body.error.reason ?? 'internal', body.error.detail, res.status, retry)
+    const body = (await res.json()) as { error?: { fault?: string; reason?: string; detail?: string; said?: Phrase } }
+    if (body.error) {
+      const { fault, reason, detail, said } = body.error
+      return Object.assign(new WireError(fault ?? 'broken', reason ?? 'internal', detail, res.status, retry), { said })
+    }
   } catch { /* not our error format: a proxy has answered */ }
   return new WireError(res.status === 503 ? 'cut_off' : 'broken', `http_${res.status}`, '', res.status, retry)
 }

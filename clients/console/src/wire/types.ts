@@ -1139,10 +1139,10 @@ export interface EquipmentField {
 
 /** wire.EquipmentFinding */
 export interface EquipmentFinding {
-  name: string
-  value: string
+  name: Phrase
+  value: Phrase
   good: boolean
-  advice?: string
+  advice?: Phrase
 }
 
 /** wire.EquipmentForm */
@@ -1164,13 +1164,14 @@ export interface EquipmentState {
   state?: string
   fault?: string
   why?: string
-  testable?: boolean
+  test?: 'radio' | 'watch' | 'text' | 'link' | 'probe'
 }
 
 /** wire.EquipmentTest */
 export interface EquipmentTest {
   name: string
   transmit?: boolean
+  to?: string
 }
 
 /** state.Event. It has no data if its object is gone. */
@@ -1304,6 +1305,7 @@ export interface Fault {
   fault: string
   reason: string
   detail?: string
+  said?: Phrase
 }
 
 /** wire.Feed */

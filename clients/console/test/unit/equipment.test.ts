@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import type { NodeAnswer } from '../../src/equipment/rows'
-import { rowsOf } from '../../src/equipment/rows'
+import { rowsOf, testPlaces } from '../../src/equipment/rows'
 import { mistakeOf, pairsText, readPairs } from '../../src/equipment/values'
+import { explainWhy } from '../../src/gateways/why'
 import { WireError } from '../../src/wire/http'
 import type { Equipment, EquipmentState } from '../../src/wire/types'
 
@@ -25,11 +26,24 @@ describe('the page of devices', () => {
   })
 
   it.each([
-    ['setting_wrong', 'lead: at most 2s', { key: 'lead', detail: 'at most 2s' }],
-    ['setting_missing', 'peers.card: it must be filled in', { key: 'peers', detail: '' }],
-    ['equipment_wrong', 'leader: gone', { key: '', detail: 'leader: gone' }],
+    ['setting_wrong', 'lead: at most 2s', 'lead'],
+    ['setting_missing', 'peers.card: it must be filled in', 'peers'],
+    ['equipment_wrong', 'leader: gone', ''],
   ])('finds the field of %s', (reason, detail, want) => {
-    expect(mistakeOf(new WireError('bad_request', reason, detail), ['lead', 'peers'])).toEqual(want)
+    expect(mistakeOf(new WireError('bad_request', reason, detail), ['lead', 'peers']).key).toEqual(want)
+  })
+
+  it('tests an operator where it has failed, and a radio where it works', () => {
+    const first = (test: string) => testPlaces(rowsOf([trunk], ['untried', 'faulty', 'works']
+      .map((state) => node(state, { id: 'a', revision: 2, state, test })))[0])[0].node
+    expect([first('text'), first('radio')]).toEqual(['faulty', 'works'])
+  })
+
+  it.each([
+    'without pull or callback, no delivery report and no reply arrives', 'sms.example does not answer: EOF',
+    "the card's level is unknown: set bits", "our sound isn't taken: check the sound card and play",
+  ])('says in Chinese: %s', (why) => {
+    expect(explainWhy(why)).not.toMatch(/[a-z]{3}/)
   })
 
   it('reads pairs as people type them', () => {
