@@ -50,6 +50,7 @@ type Gateway struct {
 	balance  *httpgate.Client // nil: the balance isn't asked for
 	refusals refusals
 	saved    savedFailure
+	recovery recovery
 
 	operator      operator // zero: the settings describe it
 	callbackToken string   // only if the operator is told it with each text
@@ -147,6 +148,7 @@ func (g *Gateway) Send(ctx context.Context, t notify.Text) error {
 	} else {
 		g.Sent(ctx, err)
 	}
+	g.noteOwnText(err)
 	g.saveFailure()
 	if lost := g.lostOf(t); err == nil && lost != "" {
 		err = fusion.E(notify.ErrCut.Fault, notify.ErrCut.Reason, "it left without: %s", lost)

@@ -45,6 +45,6 @@ func (s Settings) open(h kind.Host) (kind.Parts, error) {
 		Spool: replies, Share: exchange.Sharer(s.Name), Log: h.Log})
 	resume := func(context.Context) { exchange.Add(s.Name, g.TakeShared); replies.Resume() } // not on trial
 	return kind.Parts{Gateways: []transports.Gateway{g}, Texter: g, Handler: g,
-		Jobs:    []func(context.Context){resume},
+		Jobs:    []func(context.Context){resume, g.keepRecovering},
 		Succeed: func(old kind.Parts) { g.Succeed(old.Texter.(*Gateway)) }}, err
 }

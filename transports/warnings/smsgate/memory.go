@@ -8,7 +8,7 @@ import (
 	"github.com/guantong-net/guantong/transports"
 )
 
-// Failure is why a gateway is down. Only a text shows that it has ended, so it must outlast a restart.
+// Failure is why a gateway is down. Only a text, from any node, shows that it has ended, so it outlasts a restart.
 type Failure struct {
 	URL        uint32 // a checksum, since a URL may hold a secret
 	Fault, Why string

@@ -19,6 +19,8 @@ type Report struct {
 	Words     string `json:"words,omitempty"`
 	Part      uint8  `json:"part,omitempty"`
 	Parts     uint8  `json:"parts,omitempty"`
+	// Taken marks no report, but the news that the operator has taken a text from the sending node.
+	Taken bool `json:"taken,omitempty"`
 }
 
 // settle applies reports, and passes on those whose texts another node may have sent.
@@ -34,7 +36,11 @@ func (g *Gateway) settle(list []Report) {
 // TakeShared takes the reports that another node's gateway has passed on.
 func (g *Gateway) TakeShared(list []Report) {
 	for _, r := range list {
-		g.reports.settle(r)
+		if r.Taken {
+			g.recovery.takenElsewhere.Store(true)
+		} else {
+			g.reports.settle(r)
+		}
 	}
 }
 

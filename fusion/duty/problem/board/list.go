@@ -33,6 +33,7 @@ type List struct {
 	toSave  atomic.Pointer[map[string]int64]
 	saved   map[string]int64
 	unseen  map[string]int64 // the saved problems that weren't found since the start
+	mild    map[string]bool  // the problems that weren't urgent in the last round
 	started time.Time
 }
 
@@ -77,11 +78,16 @@ func byUrgency(a, b problem.Problem) int {
 	return 1
 }
 
-// date gives each problem the earliest date known: a device's own date begins anew with each restart.
+// date gives each problem the earliest date known: a device's own date begins anew with each restart. An outage
+// with a date of its own doesn't inherit that of a milder fault.
 func (l *List) date(now time.Time, all []problem.Problem) {
-	found := make(map[string]bool)
+	found, wasMild := make(map[string]bool), l.mild
+	l.mild = make(map[string]bool)
 	for i, p := range all {
 		key, ms := p.Key(), now.UnixMilli()
+		if l.mild[key] = !p.Urgent; p.Urgent && p.Since != 0 && wasMild[key] {
+			delete(l.dates, key)
+		}
 		all[i].Since = min(ms, cmp.Or(p.Since, ms), cmp.Or(l.dates[key], ms))
 		l.dates[key], found[key] = all[i].Since, true
 		delete(l.unseen, key)

@@ -49,6 +49,16 @@ func TestAProblemKeepsItsDateOverARestartUntilItIsGone(t *testing.T) {
 	}
 }
 
+func TestAnOutageIsNotDatedByAnEarlierMilderFault(t *testing.T) {
+	l, began := NewList(nil, &memory[int64]{}), spring.Add(time.Hour)
+	l.Update(spring, []problem.Problem{down.Of("短信")}, nil)
+	outage := down.Of("短信").From(began)
+	outage.Urgent = true
+	if got := l.Update(began.Add(time.Second), []problem.Problem{outage}, nil); got[0].Since != began.UnixMilli() {
+		t.Error(got)
+	}
+}
+
 func TestReportsFollowLastingChanges(t *testing.T) {
 	var texts []string
 	var failure error
