@@ -20,8 +20,27 @@ func Terminal() string {
 	return "en"
 }
 
-// ReadsChinese reports whether w is a Chinese terminal. Scripts read pipes and files, which stay English.
-func ReadsChinese(w io.Writer) bool { return IsTerminal(w) && Terminal() == "zh" }
+// ReadsChinese reports whether w is a Chinese terminal, or its reader has chosen Chinese. Scripts read pipes and
+// files, which stay English.
+func ReadsChinese(w io.Writer) bool {
+	if c, ok := w.(chosen); ok {
+		return c.language == "zh"
+	}
+	return IsTerminal(w) && Terminal() == "zh"
+}
+
+type chosen struct {
+	io.Writer
+	language string
+}
+
+// Choose returns w with the language that its reader has asked for. An empty one changes nothing.
+func Choose(w io.Writer, language string) io.Writer {
+	if language == "" {
+		return w
+	}
+	return chosen{w, language}
+}
 
 // IsTerminal reports whether a person reads w.
 func IsTerminal(w io.Writer) bool {

@@ -44,7 +44,11 @@ func refuseUnsealing(d *datadir.Dir, opt backup.Options, about backup.About) err
 // else that of the data directory. It returns nil if the backup isn't sealed.
 func backupKey(d *datadir.Dir, keyFile string, opt backup.Options) ([]byte, error) {
 	if keyFile != "" {
-		return sealed.ReadKey(keyFile)
+		key, err := sealed.ReadKey(keyFile)
+		if err != nil {
+			return nil, err
+		}
+		return keyIfSealed(key, opt), nil
 	}
 	for _, file := range []string{d.Config.Backup.KeyFile, d.KeyFile(datadir.BackupKeyFile)} {
 		if opt.Key, _ = sealed.ReadKey(file); opt.Key != nil {
@@ -57,11 +61,15 @@ func backupKey(d *datadir.Dir, keyFile string, opt backup.Options) ([]byte, erro
 	if err != nil || key == nil {
 		return nil, err
 	}
+	return keyIfSealed(key, opt), nil
+}
+
+func keyIfSealed(key []byte, opt backup.Options) []byte {
 	opt.Key = key
 	if _, err := backup.Open(opt); errors.Is(err, sealed.ErrNotSealed) {
-		return nil, nil
+		return nil
 	}
-	return key, nil
+	return key
 }
 
 // restore restores a backup, or continues an interrupted restore.

@@ -18,6 +18,7 @@ type restoreRequest struct {
 	options          restoreOptions
 	list, check      bool
 	configurationDir string
+	language         string // empty: the terminal's
 }
 
 // RestoreCommand declares "restore".
@@ -45,8 +46,10 @@ func RestoreCommand() cmdline.Command {
 			cmdline.String(&bucket.Region, "region REGION", "S3: the bucket's region"),
 			cmdline.String(&bucket.CAFile, "ca-file FILE", "S3: the CA of the storage server"),
 			cmdline.Bool(&bucket.BucketInHost, "bucket-in-host", "S3: address the bucket as BUCKET.HOST"),
+			cmdline.Language(&r.language),
 		},
 		Run: func(ctx context.Context, call cmdline.Call) error {
+			call.Out, call.Err = language.Choose(call.Out, r.language), language.Choose(call.Err, r.language)
 			return explainRestoreError(cmdline.Configured(r.run)(ctx, call), call.Err)
 		},
 	}
@@ -66,6 +69,10 @@ func (r *restoreRequest) run(ctx context.Context, c config.Config, call cmdline.
 		return err
 	}
 	defer func() { err = errors.Join(err, cleanup()) }()
+	if r.source.keyFile != "" && opt.Key == nil { // somebody may have put it in the place of an encrypted one
+		fmt.Fprintln(out, language.For(out, "注意：这份备份没有加密，所给的密钥没有用到。",
+			"Note: this backup isn't encrypted, so the key isn't used."))
+	}
 	switch {
 	case r.check:
 		res, err := backup.Check(ctx, opt)
@@ -93,6 +100,8 @@ func (r *restoreRequest) restoreData(ctx context.Context, d *datadir.Dir, opt ba
 	note := language.For(out, restoreNoteZh, restoreNote)
 	if r.options.rehearse {
 		note = language.For(out, rehearsalNoteZh, datadir.RehearsalNote)
+	} else if r.language == "" && note == restoreNote { // servers often have an English locale, and Chinese operators
+		note = restoreNoteZh + "\n" + note
 	}
 	_, err = fmt.Fprintln(out, note, language.For(out, "启动服务：", "Start it:"), call.HowToStart())
 	return err

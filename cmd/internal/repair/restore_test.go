@@ -78,6 +78,27 @@ func TestOnlyARehearsalTakesItsSiteFromTheBackup(t *testing.T) {
 	}
 }
 
+func TestRestoreTakesANeedlessKeyAndWarnsInChinese(t *testing.T) {
+	t.Parallel()
+	backups, key := backUpNewSite(t, ""), writeConfig(t, strings.Repeat("ab", 32))
+	for language, want := range map[string][]string{
+		"zh": {"密钥没有用到", "已恢复：站点 1", "更改已丢失"},
+		"":   {"the key isn't used", "restored: site 1", "更改已丢失", "after the backup are lost"},
+	} {
+		args := []string{"-config", writeConfig(t, ""), "-from", backups, "-key", key}
+		if language != "" {
+			args = append(args, "-lang", language)
+		}
+		var out strings.Builder
+		err := runRestore(t, &out, args...)
+		for _, text := range want {
+			if err != nil || !strings.Contains(out.String(), text) {
+				t.Errorf("want %q in %s: %v", text, &out, err)
+			}
+		}
+	}
+}
+
 func TestRestoreNeverGuessesAmongSites(t *testing.T) {
 	t.Parallel()
 	const generation = "000001-20270101T030000Z-0" // as if all were made in the same second

@@ -16,9 +16,6 @@ import (
 
 // explainRestoreError puts the Chinese cause above the English error, if errOut is a Chinese terminal.
 func explainRestoreError(err error, errOut io.Writer) error {
-	if errors.Is(err, sealed.ErrNotSealed) {
-		err = fmt.Errorf("this backup isn't encrypted, so leave out -key: %w", err)
-	}
 	if err == nil || !language.ReadsChinese(errOut) {
 		return err
 	}
@@ -36,9 +33,7 @@ func restoreCauseZh(err error) string {
 		return "备份已加密：请把抄下的备份密钥写入一个文件，用 -key 指定"
 	case errors.Is(err, backup.ErrWrongKey):
 		return "密钥不对：请用 -key 指定备份时的密钥文件。如果密钥无误，则备份已损坏"
-	case errors.Is(err, sealed.ErrNotSealed):
-		return "备份没有加密：请去掉 -key"
-	case errors.Is(err, backup.ErrDamaged):
+	case errors.Is(err, backup.ErrDamaged), errors.Is(err, sealed.ErrNotSealed):
 		return "备份已损坏：请换一份。自动备份可用 -list 查看，用 -generation 选择"
 	case errors.Is(err, backup.ErrNone):
 		return "没有找到所需的备份：请检查 -from 和备份盘。自动备份可用 -list 查看"
