@@ -20,6 +20,8 @@ import (
 // maxAnswer limits a line that the operator types, in octets.
 const maxAnswer = 4096
 
+const usualNodePort = ":7400"
+
 // question is answered at the terminal or by a flag.
 type question struct {
 	flag, text string
@@ -80,7 +82,16 @@ func (u *session) interview(ctx context.Context, in io.Reader) error {
 	if u.site.Number != 0 {
 		questions = slices.DeleteFunc(questions, func(q question) bool { return q.answer == &u.key })
 	}
-	var endTrial, proceed string
+	var openPort, endTrial, proceed string
+	if u.atTerminal && u.old.Nodes.Listen == "" { // a script that pipes its answers in doesn't expect this question
+		usual := "y"
+		if u.site.Number != 0 {
+			usual = "n"
+		}
+		questions = append(questions, question{present: usual, answer: &openPort, check: u.checkYesNo,
+			text: u.text("开放 7400 端口，供其他服务器和乡镇接入（须凭接入码或证书）？y/n",
+				"Open port 7400 for further servers and townships, which need a code or a certificate? y/n")})
+	}
 	if u.site.Trial {
 		questions = append(questions, question{present: "n", answer: &endTrial, check: u.checkYesNo,
 			text: u.text("将试用站转为正式站（三员分立，不可撤销）？y/n", "End the trial for good, with three administrators? y/n")})
@@ -108,7 +119,9 @@ func (u *session) interview(ctx context.Context, in io.Reader) error {
 	if proceed != "y" {
 		return cancelled
 	}
-	u.endTrial = endTrial == "y"
+	if u.endTrial = endTrial == "y"; openPort == "y" {
+		u.listen = usualNodePort
+	}
 	return nil
 }
 

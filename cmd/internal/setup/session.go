@@ -28,6 +28,8 @@ type session struct {
 	data, number, name, key, backup, listen string
 	separate                                string // "y" or "n"
 	endTrial                                bool
+
+	atTerminal bool // a person types the answers
 }
 
 // text chooses the operator's language.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"os"
 
 	"github.com/guantong-net/guantong/cmd/internal/cmdline"
 	"github.com/guantong-net/guantong/cmd/internal/language"
@@ -37,6 +38,9 @@ func Command() cmdline.Command {
 func (u *session) run(ctx context.Context, call cmdline.Call) error {
 	u.program, u.out, u.data = call.Program, call.Out, call.Data
 	u.file = cmp.Or(call.File, call.Program.File, "guantong.yaml")
+	if file, isFile := call.In.(*os.File); isFile {
+		u.atTerminal = language.IsTerminal(file)
+	}
 	if err := u.load(ctx); err != nil {
 		return err
 	}

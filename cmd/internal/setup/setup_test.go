@@ -54,6 +54,21 @@ func TestSetupAsksUntilTheAnswersAreGood(t *testing.T) {
 	}
 }
 
+func TestSetupOffersAPersonThePortForOtherServers(t *testing.T) {
+	t.Parallel()
+	for answer, want := range map[string]string{"": ":7400", "n": ""} {
+		file := writeConfig(t, "data: "+t.TempDir()+"/data\n")
+		u, typed := &session{language: "zh", atTerminal: true}, "7\n县\n\n\n\n"+answer+"\ny\n"
+		call := cmdline.Call{File: file, In: strings.NewReader(typed), Out: new(strings.Builder)}
+		if err := u.run(t.Context(), call); err != nil {
+			t.Fatal(err)
+		}
+		if c, err := config.Load(file); err != nil || c.Nodes.Listen != want {
+			t.Errorf("%q: %q, %v", answer, c.Nodes.Listen, err)
+		}
+	}
+}
+
 func TestSetupLeavesNothingWhenItIsCancelledOrRefused(t *testing.T) {
 	t.Parallel()
 	for typed, args := range map[string][]string{
