@@ -64,6 +64,7 @@ const kind = computed(() => kinds.find((k) => k.id === shown.value))
 
 <template>
   <div class="page">
+    <h1 class="sr noprint">{{ $t('nav.admin') }}</h1>
     <nav class="row noprint" role="tablist">
       <button
         v-for="k in tabs" :key="k" role="tab" :aria-selected="tab !== 'sheets' && shown === k" :class="{ on: tab !== 'sheets' && shown === k }"

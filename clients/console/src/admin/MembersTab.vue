@@ -1,8 +1,10 @@
 <script setup lang="ts">
 import { computed, ref, watch } from 'vue'
 import GroupOptions from '../groups/GroupOptions.vue'
-import { matches } from '../record/find'
+import { move } from '../groups/move'
+import { matches, siteOf } from '../record/find'
 import { useRecord } from '../record/store'
+import { useSession } from '../session/store'
 import { attempt } from '../ui/fault'
 import LongList from '../ui/LongList.vue'
 import NumberPicker from '../people/NumberPicker.vue'
@@ -10,6 +12,7 @@ import type { Member, Num } from '../wire/types'
 import { del, put } from '../wire/http'
 
 const record = useRecord()
+const session = useSession()
 const group = ref<Num | undefined>(record.groupList[0]?.number)
 const picked = ref<Num[]>([])
 const members = computed(() =>
@@ -24,6 +27,12 @@ async function set(m: Member) {
 async function add() {
   for (const unit of picked.value) await set({ group: group.value!, unit, talk: true, priority: 3 })
   picked.value = []
+}
+/** Each site adds its own people to a shared group. */
+const own = (units: Num[]) => units.filter((n) => siteOf(n) === session.site?.number)
+async function addAll(units: Num[], to: Num) {
+  await move({ units, to })
+  await attempt(() => record.loadMembers(to))
 }
 async function remove(m: Member) { if (await attempt(() => del(`/groups/${m.group}/members/${m.unit}`))) record.members.delete(`${m.group}/${m.unit}`) }
 </script>
@@ -40,6 +49,14 @@ async function remove(m: Member) { if (await attempt(() => del(`/groups/${m.grou
     </div>
     <div class="row top">
       <NumberPicker v-model="picked" class="grow" :kinds="['unit']" :except="members.map((m) => m.unit)">
+        <template #all="{ numbers }">
+          <button
+            v-if="group && own(numbers).length > 1" type="button" class="small" data-testid="members-add-all"
+            @click="addAll(own(numbers), group)"
+          >
+            ＋ {{ $t('admin.members_add_all', { n: own(numbers).length }) }}
+          </button>
+        </template>
         <template #excepted="{ names }"><p class="dim">{{ $t('people.already', { names }) }}</p></template>
       </NumberPicker>
       <button class="primary" :disabled="!picked.length || !group" @click="add">
@@ -47,7 +64,12 @@ async function remove(m: Member) { if (await attempt(() => del(`/groups/${m.grou
       </button>
     </div>
     <div class="scroll"><table>
-      <thead><tr><th>{{ $t('field.unit') }}</th><th>{{ $t('field.talk') }}</th><th>{{ $t('field.priority') }}</th><th></th></tr></thead>
+      <thead>
+        <tr>
+          <th>{{ $t('field.unit') }}</th><th>{{ $t('field.talk') }}</th><th>{{ $t('field.priority') }}</th>
+          <th><span class="sr">{{ $t('equipment.actions') }}</span></th>
+        </tr>
+      </thead>
       <LongList v-slot="{ row: m }" :rows="rows" :by="(m) => m.unit" tag="tbody"><tr>
         <td>{{ record.nameOf(m.unit) }} <span class="num">{{ m.unit }}</span></td>
         <td>

@@ -20,6 +20,7 @@ export const zh = {
     confirm_delete: '确定删除“{what}”？', password_new: '留空则由系统生成', password_keep: '留空则不改',
     open_to_all: '本组是开放组：不是成员或被移除的人仍可收听和讲话。要限制，请在“通话组”中取消“开放”。',
     members_n: '{n} 个成员', members_add: '加入 {n} 人', members_add_none: '加入', may_talk: '可讲话',
+    members_add_all: '这 {n} 人全部加入',
   },
   sheets: {
     waiting: '打印账号单 {n} 张', once: '请打印并核对，再点“已打印，销毁”：此后谁也无法再查看这些密码。',
@@ -68,6 +69,7 @@ export const en: typeof zh = {
     radio_stays: 'This does not stop a radio: bar it in its own system',
     open_to_all: 'This group is open: non-members can still listen and talk.',
     password_keep: 'empty: unchanged', members_n: '{n} member | {n} members', members_add: 'Add {n}', members_add_none: 'Add',
+    members_add_all: 'Add all {n}',
     may_talk: 'may talk',
   },
   sheets: {

@@ -31,7 +31,7 @@ export const zh = {
     superseded: '另一处讲话优先',
   },
   emergency: {
-    name: '紧急呼叫', aria: '紧急呼叫，按住 1.5 秒发出', hold: '按住 1.5 秒', keep: '请继续按住…', sending: '正在发出…',
+    name: '紧急呼叫', hold: '按住 1.5 秒', keep: '请继续按住…', sending: '正在发出…',
     sent: '已发出，请讲话', retrying: '求救尚未送达，正在重发（第 {n} 次）', end: '结束紧急呼叫：{group}',
   },
 }
@@ -73,7 +73,7 @@ export const en: typeof zh = {
     interrupted: 'Interrupted', superseded: 'Another talker went first',
   },
   emergency: {
-    name: 'Emergency', aria: 'Emergency call, hold for 1.5 seconds', hold: 'Hold 1.5 s', keep: 'Keep holding…',
+    name: 'Emergency', hold: 'Hold 1.5 s', keep: 'Keep holding…',
     sending: 'Sending…', sent: 'Sent: talk now', retrying: 'SOS NOT delivered yet, trying again ({n})',
     end: 'End emergency: {group}',
   },

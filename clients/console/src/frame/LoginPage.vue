@@ -40,7 +40,7 @@ async function submit() {
 </script>
 
 <template>
-  <div class="login">
+  <main class="login">
     <header class="night">
       <SiteEmblem />
       <h1>{{ nameplate?.name || $t('app.title') }}</h1>
@@ -72,7 +72,7 @@ async function submit() {
         {{ settings.locale === 'en' ? '中文' : 'English' }}
       </button>
     </form>
-  </div>
+  </main>
 </template>
 
 <style scoped>

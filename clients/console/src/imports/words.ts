@@ -5,13 +5,13 @@ import { WireError } from '../wire/http'
 /** The columns of a list by their API names, with the headings of the template. */
 export const columns: Record<string, string> = {
   number: '号码', name: '姓名', kind: '类型', org: '单位', department: '部门', duty: '职务', mobile: '手机', user: '登录名', roles: '角色', extension: '分机', class: '外线权限',
-  groups: '通话组', deputy: '替补', superior: '上级', radio: '电台号', beidou: '北斗卡号',
+  groups: '通话组', deputy: '替补', superior: '上级', radio: '电台号', beidou: '北斗卡号', division: '区划代码',
 }
 
 /** The template's sample rows: a duty officer, and the duty room's telephone. */
 const example = [
-  '10201,张三,人员,应急局,指挥中心,值班员,13800000000,zhangsan,终端用户,,,10001;10002,,,7012345,',
-  '10301,值班室话机,话机,应急局,,,,,,0301,,10001,,,,',
+  '10201,张三,人员,应急局,指挥中心,值班员,13800000000,zhangsan,终端用户,,,10001;10002,,,7012345,,',
+  '10301,值班室话机,话机,应急局,,,,,,0301,,10001,,,,,',
 ]
 /** The byte order mark makes spreadsheet programs read the file as UTF-8. */
 export const template = 'data:text/csv;charset=utf-8,' + encodeURIComponent('\uFEFF' + [Object.values(columns).join(), ...example].join('\r\n') + '\r\n')

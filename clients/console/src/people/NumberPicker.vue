@@ -42,12 +42,13 @@ const emergency = computed(() => {
   const number = props.calls ? emergencyNumber(text.value, session.site?.emergency) : undefined
   return number && !record.units.has(Number(number)) ? number : undefined
 })
-const found = computed(() => {
+const allFound = computed(() => {
   const taken = new Set([...props.modelValue, ...(props.except ?? [])])
   const unpicked = candidates.value.filter((o) => !taken.has(o.number))
   const first = emergency.value ? [{ number: Number(emergency.value), name: t(emergencyName(emergency.value)), kind: 'outside' }] : []
-  return first.concat(text.value.trim() ? search(unpicked, text.value, session.site?.number ?? 0) : unpicked).slice(0, 12)
+  return first.concat(text.value.trim() ? search(unpicked, text.value, session.site?.number ?? 0) : unpicked)
 })
+const found = computed(() => allFound.value.slice(0, 12))
 /** These are found, but not offered. "Nobody" would be untrue. */
 const excepted = computed(() => {
   const except = new Set(props.except)
@@ -75,6 +76,7 @@ const remove = (n: Num) => emit('update:modelValue', props.modelValue.filter((v)
       />
     </div>
     <div class="found">
+      <slot name="all" :numbers="allFound.map((o) => o.number)" />
       <button
         v-for="s in sets" :key="s.name" type="button" class="small" data-testid="picker-set" @click="emit('update:modelValue', [...modelValue, ...s.groups])"
       >＋ {{ $t('folders.add_set', { name: s.name, n: s.groups.length }) }}
