@@ -80,7 +80,10 @@ func TestOnlyARehearsalTakesItsSiteFromTheBackup(t *testing.T) {
 
 func TestRestoreTakesANeedlessKeyAndWarnsInChinese(t *testing.T) {
 	t.Parallel()
-	backups, key := backUpNewSite(t, ""), writeConfig(t, strings.Repeat("ab", 32))
+	backups, key := backUpNewSite(t, ""), filepath.Join(t.TempDir(), "key")
+	if err := os.WriteFile(key, []byte(strings.Repeat("ab", 32)), 0o600); err != nil {
+		t.Fatal(err)
+	}
 	for language, want := range map[string][]string{
 		"zh": {"密钥没有用到", "已恢复：站点 1", "更改已丢失"},
 		"":   {"the key isn't used", "restored: site 1", "更改已丢失", "after the backup are lost"},

@@ -34,7 +34,7 @@ describe('the page of devices', () => {
   })
 
   it('tests an operator where it has failed, and a radio where it works', () => {
-    const first = (test: string) => testPlaces(rowsOf([trunk], ['untried', 'faulty', 'works']
+    const first = (test: EquipmentState['test']) => testPlaces(rowsOf([trunk], ['untried', 'faulty', 'works']
       .map((state) => node(state, { id: 'a', revision: 2, state, test })))[0])[0].node
     expect([first('text'), first('radio')]).toEqual(['faulty', 'works'])
   })
