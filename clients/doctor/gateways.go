@@ -99,7 +99,8 @@ func Gateways(gateways []wire.GatewayState, kinds wire.Kinds) (list []problem.Pr
 			f := cmp.Or(faults[g.Fault], faults[""])
 			if g.Texts && kinds.Traits[g.Kind].Unprobed && !g.Up {
 				f.do = say("{0}然后在“接入设备”中测试，或做一次汛前检查：发出一条短信后本项才消除。",
-					"{0} Then test it under Devices, or run guantong checkup: this ends when the gateway accepts an SMS.").With(f.do)
+					"{0} Then test it under Devices, or run guantong checkup: "+
+						"this ends when the gateway accepts an SMS.").With(f.do)
 			}
 			if g.Kind == "tak" && g.Fault == "doubled" {
 				f.what = say("收到冒用身份的内容", "has refused a false identity")

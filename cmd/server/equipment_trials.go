@@ -166,7 +166,8 @@ func (p equipmentPages) testTrunk(ctx context.Context, name string) wire.Equipme
 		return f
 	}
 	f.Good, f.Value = status < 300, problem.Say("对方答复 {0}", "it answered {0}").With(status)
-	f.Advice = problem.Say("这只表示对方在线。能否通话，请打一个电话试试。", "That only shows that it is there: try a call.")
+	f.Advice = problem.Say("这只表示对方在线。能否通话，请打一个电话试试。",
+		"That only shows that it is there: try a call.")
 	return f
 }
 
@@ -179,7 +180,8 @@ func modemFinding(d wire.EquipmentState, st transports.GatewayState) wire.Equipm
 	case !f.Good:
 		f.Value = problem.Say("尚未应答", "no answer yet")
 	case st.Bars >= 0:
-		f.Value = problem.Say("已连接，信号 {0} 格（满格为 5）", "connected, with a signal of {0} out of 5").With(st.Bars)
+		f.Value = problem.Say("已连接，信号 {0} 格（满格为 5）",
+			"connected, with a signal of {0} out of 5").With(st.Bars)
 	default:
 		f.Value = problem.Say("已连接", "connected")
 	}
@@ -190,13 +192,16 @@ func (p equipmentPages) testLinks(ctx context.Context, name string) findings {
 	if found := p.checkups().TestLinks(ctx, name, testEchoWait); len(found) > 0 {
 		return found
 	}
-	return findings{{Name: problem.Say("链路", "link"), Value: problem.Say("还没有对方站点", "there is no other site yet"),
-		Advice: problem.Say("请趁光纤还通，在对方站点也添加这种设备。", "Add such a device at the other site too, while another link works.")}}
+	return findings{{Name: problem.Say("链路", "link"),
+		Value: problem.Say("还没有对方站点", "there is no other site yet"),
+		Advice: problem.Say("请趁光纤还通，在对方站点也添加这种设备。",
+			"Add such a device at the other site too, while another link works.")}}
 }
 
 func (p equipmentPages) testPicture(ctx context.Context, source *video.Source) wire.EquipmentFinding {
 	f := wire.EquipmentFinding{Name: problem.Say("画面", "picture"), Value: problem.Say("没有收到画面", "none came"),
-		Advice: problem.Say("请核对地址、用户名和口令，并把编码设为 H.264。", "Check address, user and password, and set it to H.264.")}
+		Advice: problem.Say("请核对地址、用户名和口令，并把编码设为 H.264。",
+			"Check address, user and password, and set it to H.264.")}
 	counter := new(pictureCounter)
 	view, err := p.equipment.pictures.video.Watch(source.Info().ID, counter)
 	if err != nil {

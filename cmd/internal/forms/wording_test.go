@@ -29,15 +29,17 @@ func filledForms() map[string][]forms.Settings {
 		"vsat":              {{"listen": "127.0.0.1:7401"}},
 		"beidou":            {{"port": port}},
 		"satphones":         {{"port": port}},
-		"shortwave":         {{"port": port, "call": "BA1AA", "rate": "300", "stations": []any{s{"site": "2", "call": "BY4QA"}}}},
-		"sip_radios":        {{"unit": "871", "groups": groups}},
-		"analogue":          {{"groups": groups, "record": "plughw:CARD=Device"}},
-		"usrp":              {{"groups": groups, "listen": "127.0.0.1:34001", "bridge": "127.0.0.1:32001"}},
-		"adapters":          {{"roles": []any{"handsets"}, "token_file": secret}},
+		"shortwave": {{"port": port, "call": "BA1AA", "rate": "300",
+			"stations": []any{s{"site": "2", "call": "BY4QA"}}}},
+		"sip_radios": {{"unit": "871", "groups": groups}},
+		"analogue":   {{"groups": groups, "record": "plughw:CARD=Device"}},
+		"usrp":       {{"groups": groups, "listen": "127.0.0.1:34001", "bridge": "127.0.0.1:32001"}},
+		"adapters":   {{"roles": []any{"handsets"}, "token_file": secret}},
 		"warnings_out.carriers": {
 			{"protocol": "cmpp3", "address": "127.0.0.1:9", "account": "a", "from": "106", "password_file": "x"}},
 		"warnings_out.sms_gateways": {{"url": "http://127.0.0.1:9/", "answer.http": true},
-			{"kind": "mas", "url": "http://127.0.0.1:9/", "key_id": "a", "sign": "b", "sender": "c", "secret_file": "d"}},
+			{"kind": "mas", "url": "http://127.0.0.1:9/", "key_id": "a", "sign": "b", "sender": "c",
+				"secret_file": "d"}},
 		"cameras.called":          {{"address": "rtsp://127.0.0.1:9/1"}, {"address": "srt://127.0.0.1:9"}},
 		"cameras.rtmp":            {{"listen": "127.0.0.1:1935"}},
 		"cameras.rtsp":            {{"listen": "127.0.0.1:8554"}},
@@ -51,7 +53,8 @@ func filledForms() map[string][]forms.Settings {
 
 // wrongValues are typed into a field. Some of them are right for some fields.
 func wrongValues(f wire.EquipmentField) (values []any) {
-	values = []any{nil, "错 误", "-5", "1", "99999999999", "1.5", "99h", "-9s", strings.Repeat("长", 300), "http://192.0.2.1/"}
+	values = []any{nil, "错 误", "-5", "1", "99999999999", "1.5", "99h", "-9s",
+		strings.Repeat("长", 300), "http://192.0.2.1/"}
 	for _, c := range f.Choices {
 		values = append(values, c.Value)
 	}
@@ -179,7 +182,8 @@ func TestARefusalAndAFindingNameTheFormsLabels(t *testing.T) {
 	radio, _ := all.Of("sip_radios")
 	f := radio.Finding(transports.Finding{Name: "squelch", Value: "open 99 % of the time",
 		Advice: "always open; if the talker paused, that is noise: level: -31"})
-	if f.Name.Zh != "静噪" || f.Value.Zh != "99% 的时间打开" || !strings.HasSuffix(f.Advice.Zh, "“静噪门限（dBm0）”设为 -31。") {
+	if f.Name.Zh != "静噪" || f.Value.Zh != "99% 的时间打开" ||
+		!strings.HasSuffix(f.Advice.Zh, "“静噪门限（dBm0）”设为 -31。") {
 		t.Error(f)
 	}
 }

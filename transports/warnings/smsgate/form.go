@@ -29,7 +29,8 @@ func accountFields() []kind.Field {
 		kind.Ask("sender", "发送方", "Sender").Aside().
 			Say("云 MAS 的集团名称、腾讯云的 SdkAppId 或华为云的通道号。", "MAS's ecName, Tencent's SdkAppId, or Huawei's channel."),
 		kind.Ask("url", "接口地址", "Address").
-			Say("阿里云、腾讯云可留空。云 MAS、华为云填平台给的地址。", "Aliyun and Tencent have a default. MAS and Huawei give you one."),
+			Say("阿里云、腾讯云可留空。云 MAS、华为云填平台给的地址。",
+				"Aliyun and Tencent have a default. MAS and Huawei give you one."),
 		kind.Ask("templates", "已审核的模板", "Approved templates").Table(
 			kind.Ask("for", "用途", "For").Must().OneOf(purpose(notify.ForWarning, "预警", "warning"),
 				purpose(notify.ForUpdate, "预警更新", "update"), purpose(notify.ForLifting, "预警解除", "lifting"),
@@ -42,7 +43,8 @@ func accountFields() []kind.Field {
 			kind.Ask("characters", "每个变量的字数", "Length of a variable")),
 		kind.Ask("pull.every", "回执和回复", "Reports and replies").Aside().OneOf(
 			kind.Option(usualPullEvery.String(), "由本站拉取（阿里云、腾讯云）", "We fetch them (Aliyun, Tencent)"),
-			kind.Option("-1s", "不接收：只发短信，回复的求助也收不到", "None: we only send, and miss replies that ask for help")).
+			kind.Option("-1s", "不接收：只发短信，回复的求助也收不到",
+				"None: we only send, and miss replies that ask for help")).
 			Say("由平台推送的（云 MAS、华为云），此项留空，填写回调令牌。",
 				"If the operator posts them (MAS, Huawei), leave this empty, and fill in the token for callbacks."),
 		kind.Ask("callback.token_file", "回调令牌", "Token for callbacks").

@@ -21,7 +21,8 @@ func TestAnOutageEndsWhenAnotherNodeSendsAndThisOneReachesTheOperator(t *testing
 			}
 			return http.StatusOK, "{}"
 		})
-		nodes[i] = start(t, Settings{Peer: httpgate.Peer{Name: "sms", URL: url}, Answer: AnswerSettings{HTTP: true}}, nil)
+		nodes[i] = start(t, Settings{Peer: httpgate.Peer{Name: "sms", URL: url},
+			Answer: AnswerSettings{HTTP: true}}, nil)
 	}
 	idle, busy := nodes[0], nodes[1]
 	busy.deps.Share = idle.TakeShared

@@ -154,7 +154,8 @@ async function remove(r: Row) {
         <thead>
           <tr>
             <th v-for="c in kind.columns" :key="c" :title="label(c)">{{ heading(c) }}</th>
-            <th v-if="kind.id === 'extensions'">{{ $t('phones.title') }}</th><th></th>
+            <th v-if="kind.id === 'extensions'">{{ $t('phones.title') }}</th>
+            <th><span class="sr">{{ $t('equipment.actions') }}</span></th>
           </tr>
         </thead>
         <LongList v-slot="{ row: r }" :rows="rows" :by="keyOf" tag="tbody">

@@ -20,7 +20,8 @@ export const zh = {
   },
   reason: { peer_web_page: '返回网页', peer_redirected: '被跳转', broadcast_uncertain: '答复无法识别' },
   why: {
-    no_replies: '收不到回执和回复：请填写“回调令牌”，或在“回执和回复”中选择一项', peer_silent: '连不上对方，请检查地址和网络',
+    no_replies: '收不到回执和回复：请填写“回调令牌”，或在“回执和回复”中选择一项',
+    peer_silent: '连不上对方，请检查地址和网络',
     unchecked: '没有填写“答复中表示结果的字段”（answer），无法核对运营商的答复',
     peer_said: '对方答复：{words}', no_speech: '朗读程序没有安装，或不能运行',
     balance: '向运营商查到的余额见下', push_contact: '配置项 push.contact 须使用公网域名，且不能有空格',

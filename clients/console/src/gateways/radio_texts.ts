@@ -44,7 +44,7 @@ export const en: typeof zh = {
     old_sentences: 'The card’s level is unknown in the sentences of BDS-2: use BDS-3, or fill in “Bits in a message”',
     other_card: 'The card’s number in its settings isn’t the terminal’s, so other sites write to another card',
     level_unknown: 'The card’s level is unknown: fill in “Bits in a message” under Further settings',
-    no_broadcast_address: 'The card reports no broadcast address: fill in “Broadcast address”, or mark no card as subordinate',
+    no_broadcast_address: 'The card reports no broadcast address: fill it in, or mark no card as subordinate',
     modem_silent: 'The radio modem is silent: restart it, and check “Command port”',
     call_refused: 'The radio modem refuses our call sign',
     kiss_type: 'Frames arrive with the wrong KISS type: all stations need Mercury 1.9.11 or later',

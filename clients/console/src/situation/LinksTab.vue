@@ -81,7 +81,8 @@ async function revoke(l: SituationLink) {
       <thead>
         <tr>
           <th>{{ $t('situation.name') }}</th><th>{{ $t('situation.by') }}</th><th>{{ $t('situation.end') }}</th>
-          <th>{{ $t('screen_link.shows') }}</th><th>{{ $t('situation.state') }}</th><th></th>
+          <th>{{ $t('screen_link.shows') }}</th><th>{{ $t('situation.state') }}</th>
+          <th><span class="sr">{{ $t('equipment.actions') }}</span></th>
         </tr>
       </thead>
       <tbody><tr v-for="l in links" :key="l.id" :class="{ dim: ended(l) }" :data-testid="`link-${l.id}`">
