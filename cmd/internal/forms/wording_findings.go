@@ -60,14 +60,14 @@ var findings = []wording{
 	{"packets must come all the time: *",
 		"语音包应当不间断。请检查防火墙；网关开了静音抑制的，请把[squelch]改为讲话时才发语音包。",
 		"Packets must come all the time. Check the firewall. If the gateway suppresses silence, set [squelch] to " +
-		"packets."},
+			"packets."},
 	{"talk on a radio during the test; if you did, check the gateway's *",
 		"测试时请用电台讲话。讲了仍然如此，请检查网关的静噪和防火墙。", ""},
 	{"talk on a radio during the test, and set the gateway's gain *",
 		"测试时请用电台讲话，并调整网关的增益，使话音达到 -15 dBm0。", ""},
 	{"packets never stop; *", "语音包一直不停。如果讲话已停，请打开网关的静音抑制，或把[squelch]改为声控。",
 		"Packets never stop. If the talker did, switch on the gateway's silence suppression, or set [squelch] to " +
-		"level."},
+			"level."},
 	{"always open; if *, that is noise: level: *",
 		"静噪一直打开。如果当时没有人一直讲话，那就是噪声：请把[level]设为 {1}。",
 		"It is always open. If {0}, that is noise: set [level] to {1}."},
@@ -78,17 +78,17 @@ var findings = []wording{
 	{"no speech was heard: *",
 		"没有听到话音。测试时请用另一部电台讲话；讲了仍然如此，请检查音频线、音量和[record]。",
 		"No speech was heard. Talk on another radio during the test. If you did, check cable, volume and " +
-		"[record]."},
+			"[record]."},
 	{"when that was speech: receive_gain: *", "如果刚才是正常讲话，请把[receive_gain]设为 {0}。",
 		"If that was speech, set [receive_gain] to {0}."},
 	{"open while nothing is heard; *",
 		"没有声音时静噪却打开。如果没有人讲话，则极性反了：请在[squelch]中改选带（或不带）“!”的同一根线。",
 		"It is open while nothing is heard. If nobody talked, choose the same line with (or without) “!” in " +
-		"[squelch]."},
+			"[squelch]."},
 	{"closed while something is heard; *",
 		"有声音时静噪却关闭。如果有人讲话，则极性反了：请在[squelch]中改选带（或不带）“!”的同一根线。",
 		"It is closed while something is heard. If somebody talked, choose the same line with (or without) “!” " +
-		"in [squelch]."},
+			"in [squelch]."},
 	{"key: is it the right line*", "请核对[key]，并确认电台允许由这根线控制发射。",
 		"Check [key], and that the radio lets itself be keyed by that line."},
 	{"it answers slowly: *", "发射启动较慢，改用串口控制线会更快。", ""},

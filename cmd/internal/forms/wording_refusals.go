@@ -106,7 +106,7 @@ var refusals = []wording{
 		"Fill in [signature] too, for its length."},
 	{"need a kind", "请选择[kind]。不在列表中的平台，不要填写账号、签名、发送方、地域和模板，也不能拉取回执。",
 		"Choose [kind]. One that isn't listed has no key, signature, sender, region or template, and nothing to " +
-		"fetch."},
+			"fetch."},
 	{"name the account's key and its secret", "请填写[key_id]和[secret_file]。",
 		"Fill in [key_id] and [secret_file]."},
 	{"write the ecName", "请填写云 MAS 的集团名称、腾讯云的 SdkAppId 或华为云的通道号。", ""},
@@ -136,7 +136,7 @@ var refusals = []wording{
 	{"name the field and the values by which",
 		"请选择[kind]。不在列表中的平台，请填写[answer.status]和[answer.taken]，或勾选[answer.http]。",
 		"Choose [kind]. For one that isn't listed, fill in [answer.status] and [answer.taken], or tick " +
-		"[answer.http]."},
+			"[answer.http]."},
 	{"name the template, and the texts", "请填写[templates.id]，并选择[templates.for]。",
 		"Fill in [templates.id] and [templates.for]."},
 	{"the approved wording has *, not *",

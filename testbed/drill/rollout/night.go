@@ -41,24 +41,29 @@ func (c *county) warn(ctx context.Context) error {
 	}
 	operator := outside.NewSMSGatewayOn(l, nil)
 	c.AtEnd(operator.Close)
-	connect := func(b *box) error {
-		return b.admin.Call(ctx, "PUT", "/equipment/"+fusion.ID{}.Derive("sms").String(), wire.EquipmentChange{
+	connect := func(admin *peer.API) error {
+		return admin.Call(ctx, "PUT", "/equipment/"+fusion.ID{}.Derive("sms").String(), wire.EquipmentChange{
 			Form: "warnings_out.sms_gateways", Secrets: map[string]string{"token_file": outside.Token},
 			Settings: map[string]any{"name": "短信", "url": operator.URL, "plain": true, "answer.status": "code",
 				"answer.taken": []string{"ok"}},
 		}, nil)
 	}
 	for _, b := range c.towns() {
-		err = errors.Join(err, connect(b))
+		err = errors.Join(err, connect(b.admin))
 	}
-	if err == nil {
-		_, err = c.warnEach(ctx, "11B03", operator, 1)
-	}
-	if err = errors.Join(err, connect(c.boxes[0])); err != nil {
+	if err != nil {
 		return err
 	}
-	id, err := c.warnEach(ctx, "11B01", operator, 2)
+	id, err := c.warnEach(ctx, "11B03", operator, 1)
 	if err != nil {
+		return err
+	}
+	// A county that gains an operator would send its open warning too.
+	err = c.dispatcher.Call(ctx, "POST", "/notices/"+id.String()+"/stop", nil, nil)
+	if err = errors.Join(err, connect(c.sysadmin)); err != nil {
+		return err
+	}
+	if id, err = c.warnEach(ctx, "11B01", operator, 2); err != nil {
 		return err
 	}
 	harness.Sleep(ctx, 8*time.Second) // longer than a township waits for its county's word
