@@ -105,6 +105,9 @@ func (s *noticeRoutes) listNotices(r *http.Request) (page[wire.NoticeInfo], erro
 			if list[i].Tally, err = v.NoticeTotals(notices[i]); err == nil {
 				list[i].Foreign, err = v.ForeignMembers(notices[i])
 			}
+			if err == nil {
+				list[i].Overlap, err = v.OverlapCounts(notices[i].ID)
+			}
 		}
 		return list, err
 	}, func(x wire.NoticeInfo) fusion.ID { return x.ID })
@@ -228,7 +231,7 @@ func (s *noticeRoutes) listNoticeGaps(r *http.Request) (page[wire.NoticeGaps], e
 		for i := 0; i < len(ids) && err == nil; i++ {
 			var x wire.NoticeGaps
 			x, err = s.notices.Gaps(v, ids[i], links)
-			if len(x.Silent)+len(x.Stalled)+len(x.Outlets) > 0 {
+			if len(x.Silent)+len(x.Stalled)+len(x.Outlets)+x.Above > 0 {
 				list = append(list, x)
 			}
 		}

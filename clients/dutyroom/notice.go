@@ -112,6 +112,9 @@ func (ns *Notices) Get(_ context.Context, by *dispatch.Actor, id fusion.ID) (wir
 		if err == nil {
 			x.Newer, err = v.NewerWarnings(x.Notice)
 		}
+		if err == nil && x.Overlap.Above > 0 {
+			x.WaitingAbove, err = notify.WaitingAtCounty(v, id)
+		}
 		if err == nil && ns.answersAreDue(x.Notice) {
 			x.Unlisted, err = v.UnlistedSites(id) // they count unreached people, whose names haven't arrived
 		}
@@ -227,5 +230,7 @@ func (ns *Notices) Gaps(v *state.View, id fusion.ID, links []wire.SiteState) (wi
 		return !failed || o.Reason == state.OrderFollowed
 	})
 	stalled, err4 := v.StalledSites(n, state.MillisOf(ns.Now()))
-	return wire.NoticeGaps{Notice: id, Silent: silent, Stalled: stalled, Outlets: outlets}, cmp.Or(err1, err2, err3, err4)
+	overlap, err5 := v.OverlapCounts(id)
+	return wire.NoticeGaps{Notice: id, Silent: silent, Stalled: stalled, Outlets: outlets, Above: overlap.Above},
+		cmp.Or(err1, err2, err3, err4, err5)
 }

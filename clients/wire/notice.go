@@ -25,6 +25,8 @@ type NoticeInfo struct {
 	Foreign []state.Unit `json:"foreign,omitempty"`
 	// Overlap counts the people who are in the address books of both a county and its township.
 	Overlap state.OverlapCounts `json:"overlap,omitzero"`
+	// WaitingAbove names those of Overlap.Above for whom the warning isn't settled yet. Lists of notices leave it out.
+	WaitingAbove []notify.WaitingAbove `json:"waiting_above,omitempty"`
 	// Newer lists, if this notice is a cancellation or an expiry, the later warnings that are still in force.
 	Newer []fusion.ID `json:"newer,omitempty"`
 	// Order is the order for which this is a call list.
@@ -48,6 +50,7 @@ type NoticeGaps struct {
 	Silent  []SilentSite         `json:"silent,omitempty"`  // sites that haven't confirmed it
 	Stalled []state.StalledSite  `json:"stalled,omitempty"` // sites that have stopped sending it
 	Outlets []state.NoticeOutlet `json:"outlets,omitempty"` // those that have failed, or can't be reached
+	Above   int                  `json:"above,omitempty"`   // counts our people whom only the site above lists
 }
 
 // OwnNotice is a notice as one of its recipients sees it. A page shows it until it is confirmed or has ended.

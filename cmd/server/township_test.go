@@ -42,6 +42,14 @@ func TestATownshipFollowsItsCountysAddressBookAndKeepsItsOwnChanges(t *testing.T
 	if book[0].Unit != zhang || book[0].Duty != "网格员" || book[1].Mobiles[0] != "13900000004" {
 		t.Errorf("the township's address book: %+v", book)
 	}
+
+	for _, mobile := range []string{"13600000001", "13600000002"} {
+		editContact(t, n, zhang, func(c *state.Contact) { c.Mobiles = []string{mobile} })
+		county.Until(time.Minute, "the township's correction", func() bool {
+			c := callAPI[state.Contact](t, top, http.MethodGet, "/contacts/70203", nil)
+			return slices.Equal(c.Mobiles, []string{mobile}) && c.Duty == ""
+		})
+	}
 }
 
 func TestATownshipKeepsItsMembersOverAWrongClickAndItsNumberOverANewServer(t *testing.T) {

@@ -63,6 +63,13 @@ func TestAPersonInBothAddressBooksIsWarnedOnceAndConfirmsOnce(t *testing.T) {
 	county.Until(time.Minute, "both sites to know of each other's list", func() bool {
 		return overlapAt(top).Twice == 1 && overlapAt(n).Above == 1 && len(byCounty()) == 2 && len(byTown()) > 0
 	})
+	if below := overlapAt(top).Below; !slices.Equal(below, []state.SiteCount{{Site: 8, People: 1}}) {
+		t.Errorf("the county warns for its townships: %+v", below)
+	}
+	if waiting := callAPI[wire.NoticeInfo](t, n, http.MethodGet, path, nil).WaitingAbove; len(waiting) != 1 ||
+		waiting[0].Name != "张三" || waiting[0].Stuck {
+		t.Errorf("the township is told that these wait at the county: %+v", waiting)
+	}
 	changeByAPI(t, top, http.MethodPost, path+"/recipients/70202/confirm", struct{}{})
 	town.Until(time.Minute, "the county's confirmation", func() bool {
 		return slices.ContainsFunc(itemsAt[state.Recipient](t, n, path+"/recipients"), func(r state.Recipient) bool {
@@ -73,6 +80,29 @@ func TestAPersonInBothAddressBooksIsWarnedOnceAndConfirmsOnce(t *testing.T) {
 		t.Errorf("the county has texted %q, and the township %q", byCounty(), byTown())
 	}
 
+	listedAtTown := func() (names []string) {
+		for _, r := range itemsAt[state.Recipient](t, n, path+"/recipients") {
+			if r.Name == "张三" {
+				names = append(names, r.Name+" "+string(r.Sent.Means)+string(r.Unreachable))
+			}
+		}
+		return names
+	}
+	for range 2 { // the township lists him while its county is dead, and doesn't repeat the text
+		top.Kill()
+		town.Until(time.Minute, "the township to take over", func() bool {
+			return slices.Equal(listedAtTown(), []string{"张三 site"})
+		})
+		county.Restart(top)
+		county.Until(time.Minute, "the county to have him back", func() bool {
+			return listedAtTown() == nil && overlapAt(top).Twice == 1 && overlapAt(n).Above == 1
+		})
+	}
+	if !slices.Equal(byTown(), []string{wang}) {
+		t.Errorf("the township has texted %q", byTown())
+	}
+
 	top.Kill()
-	town.Until(time.Minute, "the township to take over", func() bool { return slices.Contains(byTown(), zhang) })
+	own := callAPI[wire.NoticeInfo](t, n, http.MethodPost, "/warnings", notify.WarningDraft{Hazard: "11B01", Colour: warning.Red})
+	town.Until(time.Minute, "the township's own warning "+own.Title, func() bool { return slices.Contains(byTown(), zhang) })
 }

@@ -98,7 +98,7 @@ func (s *Sender) obstacle(notice *openNotice, p *person) state.Obstacle {
 		return state.WarnedAgain
 	case p.waitsForTerminal() && !p.Calling && len(s.gatewaysTo(notice.Notice, p)) == 1: // the field terminal alone
 		return state.TerminalSilent
-	case text == state.AttemptSent:
+	case text == state.AttemptSent, p.Sent.Means == state.BySite && text == "" && call == "":
 		return ""
 	case (call == state.AttemptAnswered || call == state.AttemptConfirmed) && p.call.Reason != "":
 		return state.Obstacle(p.call.Reason) // Unspoken or CutShort

@@ -31,7 +31,7 @@ type neighbour struct {
 // neighboursFor returns those that have a warning from us, or have given it to us.
 func neighboursFor(v *state.View, n state.Notice) (list []neighbour, _ error) {
 	upgraded, err := v.Upgraded()
-	if !upgraded || !n.Kind.Warns() {
+	if !upgraded || n.Warning == nil {
 		return nil, err
 	}
 	site, err1 := v.Site()
@@ -127,19 +127,30 @@ func (l *lister) leaveToCounty(v *state.View, entry *listing, unlisted []state.R
 		return unlisted, err
 	}
 	above := factsByFingerprint(told)
-	return slices.DeleteFunc(unlisted, func(r state.Recipient) bool {
+	var kept []state.Recipient
+	for _, r := range unlisted {
 		p := l.resident(r.Unit)
 		ways, onlyHere := l.waysTo(entry.notice, p, r)
 		_, isListed := entry.duties[r.Unit]
-		if isListed || onlyHere || p.guest || mayHaveDevice(v, r.Unit) {
-			return false
-		}
 		facts, isTwin := above[p.fingerprint()]
-		settled := facts.Has(state.TwinConfirmed) || (facts.Has(state.TwinReached) && !r.MustConfirm)
-		leaves := word.awaited || settled || (word.linked && isTwin && facts.Has(ways))
-		entry.leavesSome = entry.leavesSome || leaves
-		return leaves
-	}), nil
+		switch {
+		case isListed || onlyHere || p.guest || mayHaveDevice(v, r.Unit):
+		case word.awaited || isSettled(facts, r.MustConfirm) || (word.linked && isTwin && facts.Has(ways)):
+			entry.leavesSome = true
+			continue
+		case facts.Has(state.TwinSent): // this site only calls them, and shows who hasn't answered
+			r.Sent.Means = state.BySite
+		}
+		kept = append(kept, r)
+	}
+	return kept, nil
+}
+
+// mayGiveBack reports whether a listed person can be left to the county after all, as after a cut.
+func (l *lister) mayGiveBack(v *state.View, n state.Notice, r state.Recipient, facts state.TwinFacts) bool {
+	ways, onlyHere := l.waysTo(n, l.resident(r.Unit), r)
+	isCovered := isSettled(facts, r.MustConfirm) || facts.Has(ways)
+	return isCovered && r.MayLeave() && !onlyHere && !mayHaveDevice(v, r.Unit)
 }
 
 // mayHaveDevice reports whether a unit has an account or an extension here. It is true in doubt.
@@ -154,7 +165,8 @@ func mayHaveDevice(v *state.View, unit fusion.Number) bool {
 
 // comparison is what the lister has last exchanged with one neighbour about one notice.
 type comparison struct {
-	changes, version uint64 // of our list, and of the neighbour's overlap
+	changes, version uint64    // of our list, and of the neighbour's overlap
+	listedAt         time.Time // each listing may have read changed numbers
 	told             []state.Twin
 	hasTold          bool
 }
@@ -174,6 +186,10 @@ func (l *lister) compareLists(ctx context.Context) (err error) {
 		for _, o := range x.tell {
 			writeErr = cmp.Or(writeErr, l.write(ctx, command.OverlapTell, o))
 		}
+		for units := range slices.Chunk(x.leave, state.MaxListed) {
+			writeErr = cmp.Or(writeErr, l.write(ctx, command.NoticeLeave, state.Leaving{Notice: entry.notice.ID, Units: units}))
+			entry.duties, entry.leavesSome = nil, true
+		}
 		if viewErr != nil || writeErr != nil {
 			entry.compared, err = nil, cmp.Or(viewErr, writeErr)
 		}
@@ -185,6 +201,7 @@ func (l *lister) compareLists(ctx context.Context) (err error) {
 type exchange struct {
 	tell  []state.Overlap
 	found []state.Finding
+	leave []fusion.Number
 }
 
 func (l *lister) compare(v *state.View, entry *listing) (x exchange, _ error) {
@@ -199,17 +216,18 @@ func (l *lister) compare(v *state.View, entry *listing) (x exchange, _ error) {
 	for _, other := range neighbours {
 		theirs, theirsErr := v.Overlap(entry.notice.ID, other.Site)
 		c := earlier[other.Site]
-		if err = cmp.Or(err, theirsErr); err == nil && (c.changes != changes || c.version != theirs.Version) {
+		isStale := c.changes != changes || c.version != theirs.Version || !c.listedAt.Equal(entry.listedAt)
+		if err = cmp.Or(err, theirsErr); err == nil && isStale {
 			if rows == nil {
 				rows, err = l.ownRows(v, entry)
 			}
-			twins := l.twins(entry.notice, rows, other, theirs, &x)
+			twins := l.twins(v, entry.notice, rows, other, theirs, &x)
 			// A township waits for its county's first word, even if that names nobody.
 			isNews := !slices.Equal(twins, c.told) || (!c.hasTold && (!other.isCounty || theirs.Version != 0))
 			if isNews {
 				x.tell = append(x.tell, state.Overlap{Notice: entry.notice.ID, Site: other.Site, People: twins})
 			}
-			c = comparison{changes, theirs.Version, twins, c.hasTold || isNews}
+			c = comparison{changes, theirs.Version, entry.listedAt, twins, c.hasTold || isNews}
 		}
 		entry.compared[other.Site] = c
 	}
@@ -235,8 +253,9 @@ func (l *lister) ownRows(v *state.View, entry *listing) ([]state.Recipient, erro
 	return rows, err
 }
 
-// twins returns the people to name to a neighbour, and adds the neighbour's proofs for them to x.
-func (l *lister) twins(n state.Notice, rows []state.Recipient, other neighbour, theirs state.Overlap, x *exchange,
+// twins returns the people to name to a neighbour. It adds the neighbour's proofs to x, and whom to leave to it.
+func (l *lister) twins(
+	v *state.View, n state.Notice, rows []state.Recipient, other neighbour, theirs state.Overlap, x *exchange,
 ) (twins []state.Twin) {
 	there, byID := factsByFingerprint(theirs), make(map[uint64][]state.Recipient)
 	for _, r := range rows {
@@ -255,6 +274,10 @@ func (l *lister) twins(n state.Notice, rows []state.Recipient, other neighbour, 
 		}
 		r := byID[id][0]
 		p := l.resident(r.Unit)
+		if other.isCounty && l.mayGiveBack(v, n, r, there[id]) {
+			x.leave = append(x.leave, r.Unit)
+			continue
+		}
 		twins = append(twins, state.Twin{Fingerprint: id, Facts: l.factsOf(n, p, r)})
 		if what := newProof(r, there[id]); what != "" && len(p.Mobiles) > 0 { // a name alone proves too little
 			x.found = append(x.found,
@@ -267,11 +290,11 @@ func (l *lister) twins(n state.Notice, rows []state.Recipient, other neighbour, 
 // factsOf leaves out the proofs that a neighbour has given, so that none returns to its source.
 func (l *lister) factsOf(n state.Notice, p resident, r state.Recipient) state.TwinFacts {
 	facts, _ := l.waysTo(n, p, r)
-	if r.Last(state.ByText).Outcome == state.AttemptSent { // maybe by another node's gateway
-		facts |= state.TwinTexted
+	if text := r.Last(state.ByText); text.Outcome == state.AttemptSent && !text.OldNumbers { // maybe at another node
+		facts |= state.TwinTexted | state.TwinSent
 	}
 	if r.Unreachable != "" || r.Late() {
-		facts &^= state.TwinTexted | state.TwinCalled
+		facts &^= state.TwinTexted | state.TwinCalled | state.TwinSent
 	}
 	if r.Reached() && r.Delivered.Means != state.BySite {
 		facts |= state.TwinReached
@@ -291,4 +314,40 @@ func newProof(r state.Recipient, there state.TwinFacts) state.FindingKind {
 		return state.FoundDelivered
 	}
 	return ""
+}
+
+// WaitingAbove is one of our people whom only the county lists, and who hasn't got the warning or has to confirm it.
+type WaitingAbove struct {
+	Unit    fusion.Number `json:"unit"`
+	Name    string        `json:"name"`
+	Reached bool          `json:"reached,omitempty"` // they have got it, but not confirmed
+	Stuck   bool          `json:"stuck,omitempty"`   // the county has no way to them, or they are overdue
+}
+
+// WaitingAtCounty lists them, the stuck ones first, so that the township can send somebody.
+func WaitingAtCounty(v *state.View, notice fusion.ID) (list []WaitingAbove, _ error) {
+	site, err1 := v.Site()
+	place, err2 := v.Place()
+	told, err3 := v.Overlap(notice, place.Parent)
+	if err := cmp.Or(err1, err2, err3); err != nil || len(told.People) == 0 {
+		return nil, err
+	}
+	people, err := residents(v)
+	above := factsByFingerprint(told)
+	for _, p := range people {
+		facts, isTwin := above[p.fingerprint()]
+		if !isTwin || isSettled(facts, facts.Has(state.TwinMustConfirm)) {
+			continue
+		}
+		if _, isListed, _ := v.Recipient(notice, site.Number, p.Unit); !isListed { // after an error they are named
+			list = append(list, WaitingAbove{Unit: p.Unit, Name: p.name, Reached: facts.Has(state.TwinReached),
+				Stuck: facts&(state.TwinTexted|state.TwinCalled) == 0})
+		}
+	}
+	slices.SortStableFunc(list, func(a, b WaitingAbove) int { return firstIf(a.Stuck, b.Stuck) })
+	return list, err
+}
+
+func isSettled(facts state.TwinFacts, mustConfirm bool) bool {
+	return facts.Has(state.TwinConfirmed) || (facts.Has(state.TwinReached) && !mustConfirm)
 }

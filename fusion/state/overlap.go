@@ -1,6 +1,8 @@
 package state
 
 import (
+	"slices"
+
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
@@ -31,6 +33,7 @@ const (
 	TwinTexted      TwinFacts = 1 << iota // it sends them a text, and nothing has failed
 	TwinCalled                            // it calls them if they stay silent, and nothing has failed
 	TwinMustConfirm                       // it asks them to confirm
+	TwinSent                              // an operator has taken that text
 	TwinReached
 	TwinConfirmed
 )
@@ -41,7 +44,7 @@ func (f TwinFacts) Has(some TwinFacts) bool { return f&some == some }
 // OverlapsKey is followed by the number of a site, and has the Overlap that it has told us.
 func OverlapsKey(notice fusion.ID) kv.Key { return ListKey(notice, "Overlap") }
 
-// TwinsToldKey holds how many people we have named to the parent.
+// TwinsToldKey is followed by the number of a site, and has how many people we have named to it.
 func TwinsToldKey(notice fusion.ID) kv.Key { return ListKey(notice, "Twins") }
 
 // Overlap returns what a site has told of a notice. Its Version is 0 if that is nothing.
@@ -56,20 +59,53 @@ type OverlapCounts struct {
 	Above int `json:"above,omitempty"`
 	// Twice counts the people whom a site below lists too. The totals have them twice.
 	Twice int `json:"twice,omitempty"`
+	// Below counts, for each site below, its people whom only this site lists. Its own tally lacks them.
+	Below []SiteCount `json:"below,omitempty"`
 }
+
+// SiteCount is a number of people at a site.
+type SiteCount struct {
+	Site   fusion.Site `json:"site"`
+	People int         `json:"people"`
+}
+
+// Leaving takes people off a township's list again, since its county does all for them.
+type Leaving struct {
+	Notice fusion.ID       `json:"notice"`
+	Units  []fusion.Number `json:"units"` // at most MaxListed
+}
+
+// MayLeave reports whether a row has nothing that only this site knows, and nothing that waits for it.
+func (r Recipient) MayLeave() bool {
+	hasOwn := func(p Proof) bool { return p.At != 0 && p.Means != BySite }
+	isBusy := r.Calling || r.Last(ByText).UnderWay() || r.Taken.By != "" || r.StandIn.Round != 0 || r.Deputy != 0
+	return !isBusy && r.Answers == Answers{} && !slices.ContainsFunc([]Proof{r.Sent, r.Delivered, r.Confirmed}, hasOwn)
+}
+
+// HasLeft tells a row that no longer counts after a Leaving from one whose person was merged into another.
+func (r Recipient) HasLeft() bool { return r.Why == MergedAway && r.Sent.Means == BySite }
 
 // OverlapCounts counts by what the parent and the children have told last.
 func (v *View) OverlapCounts(notice fusion.ID) (OverlapCounts, error) {
 	return kv.Ask(v.r, func(r kv.Source) (counts OverlapCounts) {
 		place, _ := kv.Get[SitePlace](r, PlaceKey())
-		told, _ := kv.Get[int](r, TwinsToldKey(notice))
+		heard := make(map[fusion.Site]int)
 		for _, x := range kv.List[Overlap](r, OverlapsKey(notice)) {
-			if x.Site == place.Parent {
-				counts.Above = max(0, len(x.People)-told)
-			} else {
+			if heard[x.Site] = len(x.People); x.Site != place.Parent {
 				counts.Twice += len(x.People)
 			}
 		}
+		if RoutesOf(r).Fast.Has(place.Parent) { // otherwise this site has taken over
+			counts.Above = heard[place.Parent]
+		}
+		kv.Each(r, TwinsToldKey(notice), nil, kv.Ascending, func(k kv.Key, told int) bool {
+			if s := k.LastSite(); s == place.Parent {
+				counts.Above = max(0, counts.Above-told)
+			} else if told > heard[s] {
+				counts.Below = append(counts.Below, SiteCount{s, told - heard[s]})
+			}
+			return true
+		})
 		return counts
 	})
 }

@@ -48,6 +48,13 @@ type BookChange struct {
 	People []BookEntry `json:"people" cbor:"2,keyasint"`
 }
 
+// BookCorrection has a person's telephone numbers as a township has corrected them, for its county.
+type BookCorrection struct {
+	Entry  fusion.Number `json:"entry" cbor:"1,keyasint"`  // the person's number at the county
+	Before []string      `json:"before" cbor:"2,keyasint"` // the county's numbers; if it has changed them since, it wins
+	Now    []string      `json:"now" cbor:"3,keyasint"`
+}
+
 // BookEntries lists our own people, by number.
 func (v *View) BookEntries() (people []BookEntry, _ error) {
 	site, err1 := v.Site()
@@ -108,13 +115,19 @@ type BookLink struct {
 	Unit   fusion.Number `json:"unit" cbor:"3,keyasint,omitempty"` // and here; 0: none yet
 	Taken  BookEntry     `json:"taken" cbor:"4,keyasint,omitzero"` // the entry as it was last taken over
 	// Only Apply sets these.
-	Given   BookEntry `json:"-" cbor:"5,keyasint,omitzero"` // its latest state
-	Version uint64    `json:"-" cbor:"6,keyasint,omitempty"`
-	Ended   bool      `json:"-" cbor:"7,keyasint,omitempty"` // the township has deleted the person, who stays away
+	Given     BookEntry  `json:"-" cbor:"5,keyasint,omitzero"` // its latest state
+	Version   uint64     `json:"-" cbor:"6,keyasint,omitempty"`
+	Ended     bool       `json:"-" cbor:"7,keyasint,omitempty"` // the township has deleted the person, who stays away
+	Corrected [][]string `json:"-" cbor:"8,keyasint,omitempty"` // the latest BookCorrection.Now since Given came
 }
 
 // Waits reports whether the link has a change that wasn't taken over yet.
 func (l BookLink) Waits() bool { return !l.Ended && l.Given.Digest() != l.Taken.Digest() }
+
+// HasCorrectedTo reports whether the township has asked the county to take these numbers.
+func (l BookLink) HasCorrectedTo(mobiles []string) bool {
+	return slices.ContainsFunc(l.Corrected, func(now []string) bool { return slices.Equal(now, mobiles) })
+}
 
 // BookLinks lists the links to a county's entries.
 func (v *View) BookLinks(county fusion.Site) ([]BookLink, error) {

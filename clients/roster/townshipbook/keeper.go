@@ -56,12 +56,13 @@ func (k *Keeper) Run(ctx context.Context) error {
 			continue
 		}
 		var tellErr error
-		if k.changed.Swap(false) || now.Sub(compared) > compareEvery || failed {
-			compared, tellErr = now, k.tell(ctx)
-		}
 		given, takeErr := state.Look(k.Record, (*state.View).BookGiven)
 		if takeErr == nil && (given != taken || (failed && given != 0)) {
 			taken, takeErr = given, Take(ctx, k.Record, k.Emergencies, 0)
+			k.changed.Store(true) // a correction may have come too late, and is then made again
+		}
+		if k.changed.Swap(false) || now.Sub(compared) > compareEvery || failed {
+			compared, tellErr = now, k.tell(ctx)
 		}
 		err := cmp.Or(tellErr, takeErr)
 		if err != nil && !failed && ctx.Err() == nil {
@@ -77,7 +78,32 @@ func (k *Keeper) tell(ctx context.Context) error {
 	for _, x := range changes {
 		err = cmp.Or(err, k.Record.Write(ctx, command.BookTell, fusion.ID{}, x))
 	}
-	return err
+	corrected, lookErr := state.Look(k.Record, corrections)
+	for _, x := range corrected {
+		err = cmp.Or(err, k.Record.Write(ctx, command.BookCorrect, fusion.ID{}, x))
+	}
+	return cmp.Or(err, lookErr)
+}
+
+// corrections returns the telephone numbers that this township has changed, and not told its county.
+func corrections(v *state.View) (list []state.BookCorrection, _ error) {
+	place, err1 := v.Place()
+	links, err2 := v.BookLinks(place.Parent)
+	for _, l := range links {
+		if l.Ended || l.Waits() {
+			continue
+		}
+		own, err := v.Contact(v.CurrentNumber(l.Unit))
+		if err != nil {
+			return nil, err
+		}
+		before := l.Given.Contact.Mobiles
+		isSent := len(l.Corrected) > 0 && slices.Equal(own.Mobiles, l.Corrected[len(l.Corrected)-1])
+		if len(own.Mobiles) > 0 && !slices.Equal(own.Mobiles, before) && !isSent {
+			list = append(list, state.BookCorrection{Entry: l.Entry, Before: before, Now: own.Mobiles})
+		}
+	}
+	return list, cmp.Or(err1, err2)
 }
 
 // untold returns the entries that the townships lack.

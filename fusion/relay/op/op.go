@@ -35,8 +35,9 @@ const (
 	EvidenceSent Type = 61 // how far a notice got with the people of the sender and the sites below it
 	WarningsHeld Type = 62 // the warnings in force at a site whose way up has changed
 
-	OverlapTold Type = 180 // a warning's recipients whom a county and its township both have in their address books
-	BookChanged Type = 181 // a county's new and changed entries of a township's people
+	OverlapTold   Type = 180 // a warning's recipients whom a county and its township both have in their address books
+	BookChanged   Type = 181 // a county's new and changed entries of a township's people
+	BookCorrected Type = 182 // a person's telephone numbers, which their township has corrected
 
 	EvidenceReturned Type = 63 // a restored site's own recipients, from its parent
 	GroupReturned    Type = 64 // a restored site's part of a shared group

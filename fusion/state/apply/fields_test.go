@@ -44,6 +44,7 @@ var opFieldsSince = map[string]uint32{
 	"op 175":       state.ClusterVersion,
 	"op 180":       state.ClusterVersion,
 	"op 181":       state.ClusterVersion,
+	"op 182":       state.ClusterVersion,
 	"op 176":       state.ClusterVersion,
 	"op 89 1 1 15": state.ClusterVersion, // never sent: see forOtherSites
 }

@@ -137,6 +137,7 @@ const (
 	NoticeAnswer Type = 740 // state.Answering
 	DivisionName Type = 741 // state.DivisionNaming
 	OverlapTell  Type = 742 // state.Overlap
+	NoticeLeave  Type = 743 // state.Leaving
 
 	NoticeAdd    Type = 300 // state.Notice: a warning or a call list
 	NoticeEnd    Type = 301 // state.NoticeEnding
@@ -266,6 +267,7 @@ const (
 	BookTell         Type = 962 // state.BookChange: at a county, for a township
 	BookGive         Type = 963 // state.BookChange: at a new township, from its county
 	BookTake         Type = 964 // state.BookLink
+	BookCorrect      Type = 965 // state.BookCorrection
 
 	StreamKeyAdd    Type = 865 // state.StreamKey
 	StreamKeyRevoke Type = 866 // state.IDKey

@@ -19,7 +19,9 @@ const members = computed(() =>
   [...record.members.values()].filter((m) => m.group === group.value).sort((a, b) => a.unit - b.unit))
 const wanted = ref('')
 const rows = computed(() => members.value.filter((m) => matches(wanted.value, record.nameOf(m.unit), m.unit)))
-watch(group, (g) => { if (g) void attempt(() => record.loadMembers(g)) }, { immediate: true })
+// A group of another site may go and return, with its members.
+const present = () => (group.value && record.groups.has(group.value) ? group.value : undefined)
+watch(present, (g) => { if (g) void attempt(() => record.loadMembers(g)) }, { immediate: true })
 
 async function set(m: Member) {
   if (await attempt(() => put(`/groups/${m.group}/members/${m.unit}`, m))) record.members.set(`${m.group}/${m.unit}`, m)

@@ -18,6 +18,7 @@ import { keyOf, leadersFirst, settled, type Filter } from './recipients'
 import { useWarnings } from './store'
 import { foreignMember, stalledSite, unlistedSite, unreachedOutlet, unreachedPerson, unreachedSite } from './unreached'
 import UnreportedLine from './UnreportedLine.vue'
+import WarnedAbove from './WarnedAbove.vue'
 import { word } from './words'
 
 /** How far a notice got. The sites, outlets and people that it doesn't reach come first. */
@@ -136,9 +137,7 @@ function open(who: UnreachedLine): void {
       <b v-if="info?.overlap?.twice" class="dim">{{ $t('warnings.listed_twice', { n: info.overlap.twice }) }}</b>
       <b v-if="uncountedSites" class="warn">{{ $t('warnings.without_silent', { n: uncountedSites }) }}</b>
     </section>
-    <p v-if="info?.overlap?.above" data-testid="warned-above">
-      {{ $t('warnings.warned_above', { n: info.overlap.above }) }}
-    </p>
+    <WarnedAbove v-if="info?.overlap?.above" :count="info.overlap.above" :waiting="info.waiting_above ?? []" />
   </div>
 </template>
 

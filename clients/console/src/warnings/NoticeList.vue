@@ -38,7 +38,8 @@ const deliveredShare = (n: Notice): number =>
         v-if="warnings.unreachedOf(n)" state="unreachable" :count="warnings.unreachedOf(n)"
         :reason="warnings.silentOf(n.id).slice(0, 3).map((s) => s.name).join('、')"
       />
-      <span v-if="meant(n) && !warnings.silentOf(n.id).length">
+      <span v-if="warnings.warnedAbove.get(n.id)">{{ $t('warnings.by_above', { n: warnings.warnedAbove.get(n.id) }) }}</span>
+      <span v-else-if="meant(n) && !warnings.silentOf(n.id).length">
         {{ $t('warnings.step.delivered') }} {{ deliveredShare(n) }}%
       </span>
       <b v-if="!n.cause && warnings.tallyOf(n.id).overdue" class="bad">{{ $t('warnings.overdue', { n: warnings.tallyOf(n.id).overdue }) }}</b>

@@ -10,6 +10,7 @@ import { failureOf, meansOf, word } from './words'
 /** Which sites have a notice, and how it left by announcements and outlets. */
 const props = defineProps<{ notice: Notice }>()
 const { value: info, failed } = useReading<NoticeInfo>(() => `/notices/${props.notice.id}`)
+const warnedFromHere = (site: number) => info.value?.overlap?.below?.find((x) => x.site === site)?.people
 </script>
 
 <template>
@@ -28,7 +29,11 @@ const { value: info, failed } = useReading<NoticeInfo>(() => `/notices/${props.n
           <td colspan="4"><DeliveryMark :state="stateOfSite(s)" :reason="s.reason && word('unreached', s.reason)" /></td>
         </tr>
         <tr v-for="s in info?.sites" :key="s.site">
-          <td>{{ s.name }}</td><td>{{ stamp(s.came) }}</td><td>{{ percent(s) }}% <small class="dim">{{ s.delivered }}/{{ s.listed }}</small></td>
+          <td>{{ s.name }}</td><td>{{ stamp(s.came) }}</td>
+          <td v-if="warnedFromHere(s.site)">
+            {{ s.delivered }}/{{ s.listed }} <b>{{ $t('warnings.from_here', { n: warnedFromHere(s.site) }) }}</b>
+          </td>
+          <td v-else>{{ percent(s) }}% <small class="dim">{{ s.delivered }}/{{ s.listed }}</small></td>
           <td>{{ s.confirmed }}</td><td>{{ s.to_call }} <b v-if="s.overdue" class="bad">{{ $t('warnings.overdue', { n: s.overdue }) }}</b></td>
         </tr>
       </tbody>

@@ -57,6 +57,9 @@ export const useWarnings = defineStore('warnings', () => {
    */
   const gaps = useGaps(() => open.value.length > 0)
   const silentOf = (id: ID) => gaps.value.get(id)?.silent?.filter((s) => s.reason) ?? []
+  /** How many of our people only the site above lists. A share of the others would look too good. */
+  const warnedAbove = shallowReactive(new Map<ID, number>())
+  watch(gaps, (now) => { for (const n of open.value) warnedAbove.set(n.id, now.get(n.id)?.above ?? 0) })
   const stalledOf = (id: ID) => gaps.value.get(id)?.stalled ?? []
   /** The people, sites and outlets that a notice doesn't reach. Expiries have none: they need no call. */
   function gapsOf({ id, kind, cause }: Notice): { people: number; sites: SilentSite[]; outlets: number } {
@@ -80,6 +83,7 @@ export const useWarnings = defineStore('warnings', () => {
   function take({ tally, ...n }: NoticeInfo): void {
     if (!notices.has(n.id)) notices.set(n.id, n)
     if (!liveTallies.has(n.id)) liveTallies.set(n.id, tally)
+    if (n.overlap?.above) warnedAbove.set(n.id, n.overlap.above)
   }
   function onNoticeEvent(n: Notice): void {
     const newAndOpen = !notices.has(n.id) && !n.cause
@@ -159,7 +163,7 @@ export const useWarnings = defineStore('warnings', () => {
 
   return {
     reads, writes, notices, loads, loaded, failed, older, chosen, form, open, ended, inForce, divisions, own,
-    gapsOf, unreachedOf, silentOf, tallyOf, take, follow, readOlder, show, readPlaces, nameOf,
+    gapsOf, unreachedOf, silentOf, warnedAbove, tallyOf, take, follow, readOlder, show, readPlaces, nameOf,
     stalledOf, leaveCallList,
   }
 })

@@ -33,6 +33,10 @@ const warningsZh = {
   only_some: '这里只列出其中 {n} 人。完整名单见详情中的“人员”，筛选“无法送达”。',
   without_silent: '另有 {n} 个站点未送达，那里的人员未计入',
   warned_above: '本辖区另有 {n} 人由上级通知，未计入。与上级断开后，其中未完成的转由本站通知',
+  by_above: '{n} 人由上级通知', from_here: '另有 {n} 人由本站通知，见“地区覆盖”',
+  above_state: {
+    stuck: '{n} 人上级联系不上或已超时，请派人或打电话：', unreached: '{n} 人还没有送达回执：', unconfirmed: '{n} 人已送达，待确认：',
+  },
   listed_twice: '其中 {n} 人在乡镇也有终端或通知方式，计了两次；在任一处确认即可',
   unchecked: '短信网关 {names} 的答复无法核对：“已发出”的短信可能已被拒收，请电话核实',
   unreported: '{n} 人还没有送达回执，可能关机或没有信号：{names}。请电话核实或派人上门',
@@ -295,6 +299,11 @@ const warningsEn: typeof warningsZh = {
   only_some: 'Only {n} named here. The People tab has everybody.',
   without_silent: 'The people of {n} unreached site is not counted | The people of {n} unreached sites are not counted',
   warned_above: 'Not counted: {n} of our people, whom the site above warns. If its link fails, we take over the rest',
+  by_above: '{n} warned from above', from_here: '{n} more are warned from here: see Coverage',
+  above_state: {
+    stuck: '{n} out of its reach or overdue. Call them, or send somebody:', unreached: '{n} without a receipt:',
+    unconfirmed: '{n} reached, but not confirmed:',
+  },
   listed_twice: 'Counted twice: {n}, whom their township can reach too. One confirmation counts at both sites',
   unchecked: 'The answers of the SMS gateway {names} are not checked. '
     + 'A sent text may have been refused: call to be sure',

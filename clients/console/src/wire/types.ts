@@ -2654,6 +2654,7 @@ export interface NoticeGaps {
   silent?: SilentSite[]
   stalled?: StalledSite[]
   outlets?: NoticeOutlet[]
+  above?: number
 }
 
 /** wire.NoticeInfo */
@@ -2697,6 +2698,7 @@ export interface NoticeInfo {
   stalled?: StalledSite[]
   foreign?: Unit[]
   overlap?: OverlapCounts
+  waiting_above?: WaitingAbove[]
   newer?: ID[]
   order?: ID
 }
@@ -2798,6 +2800,7 @@ export interface OverduePerson {
 export interface OverlapCounts {
   above?: number
   twice?: number
+  below?: SiteCount[]
 }
 
 /** state.Overlay */
@@ -4219,6 +4222,12 @@ export interface SiteContacts {
   contacts: KeyContacts
 }
 
+/** state.SiteCount */
+export interface SiteCount {
+  site: number
+  people: number
+}
+
 /** wire.SiteInfo */
 export interface SiteInfo {
   number: number
@@ -5575,6 +5584,14 @@ export interface Vouch {
   by: number
   name: string
   refuted?: boolean
+}
+
+/** notify.WaitingAbove */
+export interface WaitingAbove {
+  unit: Num
+  name: string
+  reached?: boolean
+  stuck?: boolean
 }
 
 /** state.WarningArrival */

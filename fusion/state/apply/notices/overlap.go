@@ -33,10 +33,7 @@ func tellOverlap(c *apply.Change, x state.Overlap) error {
 	if err := checkOverlap(c, x, to); err != nil {
 		return err
 	}
-	if to == c.Place().Parent {
-		c.Save(state.TwinsToldKey(n.ID), len(x.People))
-		announceOverlap(c, n)
-	}
+	c.Save(state.TwinsToldKey(n.ID).Site(to), len(x.People))
 	o := op.Op{ID: c.OwnOpID(about, to), Type: op.OverlapTold, Precedence: uint8(fusion.Immediate),
 		Lifetime: overlapLifetime, Exercise: n.Exercise}
 	x.Site = 0
@@ -64,7 +61,27 @@ func takeOverlap(c *apply.Change, x state.Overlap, o *op.Op, _ uint64) error {
 	return nil
 }
 
-// announceOverlap makes the lister and the pages read a notice again.
+// leaveToCounty keeps the rows, since senders and the sites above would never learn of a deleted one.
+func leaveToCounty(c *apply.Change, x state.Leaving) error {
+	n, err := FindNotice(c, x.Notice)
+	if err != nil || !n.Open() {
+		return err
+	}
+	if len(x.Units) > state.MaxListed {
+		return refuse.Bad("too_many_recipients", "at most %d recipients at once", state.MaxListed)
+	}
+	l := openList(c, n)
+	for _, unit := range x.Units {
+		if old, there := l.get(unit); there && old.MayLeave() {
+			l.put(old, state.Recipient{Site: old.Site, Unit: old.Unit, Name: old.Name, Division: old.Division,
+				Why: state.MergedAway, Listed: old.Listed, Sent: state.Proof{At: c.At(), Means: state.BySite}})
+		}
+	}
+	l.close()
+	return nil
+}
+
+// announceOverlap wakes the lister.
 func announceOverlap(c *apply.Change, n state.Notice) {
 	p, _ := kv.Get[state.ListProgress](c, state.ProgressKey(n.ID))
 	totals := state.WithForeignMembers(c, n, p.Total)

@@ -184,13 +184,20 @@ func (l *recipientList) add(x state.Recipient) error {
 	if x.Sent.Means == state.ByPage { // the person's page is connected, so the event of this command sends it
 		r.Sent = state.Proof{At: l.change.At(), Means: state.ByPage}
 	}
+	if x.Sent.Means == state.BySite && state.IsUpgraded(l.change) { // the county has texted them
+		r.Sent = state.Proof{At: l.change.At(), Means: state.BySite, Via: l.change.PeerOf(l.change.Place().Parent).Name}
+	}
 	// The person was overdue already, for the message that this one replaces.
 	if x.Overdue != 0 && r.MustConfirm {
 		r.Overdue = x.Overdue
 		l.escalate()
 	}
 	r.Answers = l.inheritedAnswers(r.Unit)
-	l.put(state.Recipient{}, r)
+	former, _ := kv.Get[state.Recipient](l.change, state.RecipientKey(l.notice.ID, r.Site, r.Unit))
+	if !former.HasLeft() {
+		former = state.Recipient{}
+	}
+	l.put(former, r)
 	if !r.Unit.InBook() { // people who are only in the address book have no page
 		l.concerned = append(l.concerned, r.Unit)
 	}

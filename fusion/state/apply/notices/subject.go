@@ -44,6 +44,7 @@ func Subject() apply.Subject {
 			command.OverlapTell: apply.OnCommand[state.Overlap]{
 				Run: tellOverlap, IsNew: true, Class: apply.FollowUp, Reserve: apply.UseWholeReserve,
 			},
+			command.NoticeLeave: apply.OnCommand[state.Leaving]{Run: leaveToCounty, IsNew: true, Class: apply.Housekeeping},
 			command.TemplateSet: apply.OnCommand[state.WarningTemplate]{
 				Run: setTemplate, Audit: "template.set",
 			},

@@ -1,6 +1,8 @@
 package sites
 
 import (
+	"slices"
+
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -9,6 +11,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
 const bookRef = "book"
@@ -20,8 +23,14 @@ func TownshipBookSubject() apply.Subject {
 			command.BookTell: apply.OnCommand[state.BookChange]{Run: tellBook, IsNew: true, Class: apply.Housekeeping},
 			command.BookGive: apply.OnCommand[state.BookChange]{Run: giveFirstBook, IsNew: true, Class: apply.Housekeeping},
 			command.BookTake: apply.OnCommand[state.BookLink]{Run: linkEntry, IsNew: true, Class: apply.Housekeeping},
+			command.BookCorrect: apply.OnCommand[state.BookCorrection]{
+				Run: sendCorrection, IsNew: true, Class: apply.Housekeeping,
+			},
 		},
-		Ops:   apply.Ops{op.BookChanged: apply.OnOp[state.BookChange]{Thin: op.Later, FromSite: takeBook}},
+		Ops: apply.Ops{
+			op.BookChanged:   apply.OnOp[state.BookChange]{Thin: op.Later, FromSite: takeBook},
+			op.BookCorrected: apply.OnOp[state.BookCorrection]{Thin: op.Later, FromSite: takeCorrection},
+		},
 		Again: apply.Resenders{bookRef: bookAgain},
 		Hooks: func(on *apply.Hooks) {
 			on.UnitDeleted.Do(endLink)
@@ -87,7 +96,10 @@ func giveBook(c *apply.Change, x state.BookChange, version uint64) error {
 	for _, e := range x.People {
 		k := state.BookLinksKey(x.Site).Number(e.Contact.Unit)
 		if l, _ := kv.Get[state.BookLink](c, k); !l.Ended && version >= l.Version {
-			l.County, l.Entry, l.Given, l.Version = x.Site, e.Contact.Unit, e, version
+			if l.HasCorrectedTo(e.Contact.Mobiles) { // our own correction mustn't undo a later one
+				l.Taken.Contact.Mobiles = e.Contact.Mobiles
+			}
+			l.County, l.Entry, l.Given, l.Version, l.Corrected = x.Site, e.Contact.Unit, e, version, nil
 			c.Save(k, l)
 		}
 	}
@@ -106,6 +118,44 @@ func linkEntry(c *apply.Change, x state.BookLink) error {
 	c.Save(k, l)
 	c.Save(state.BookLinkOfKey(l.Unit), []byte(k))
 	return nil
+}
+
+func sendCorrection(c *apply.Change, x state.BookCorrection) error {
+	county := c.Place().Parent
+	k := state.BookLinksKey(county).Number(x.Entry)
+	l, there := kv.Get[state.BookLink](c, k)
+	if !there || l.Ended {
+		return refuse.Conflict("revision_conflict", "entry %s has no link", x.Entry)
+	}
+	const remembered = 8
+	l.Corrected = append(l.Corrected[max(0, len(l.Corrected)+1-remembered):], x.Now)
+	c.Save(k, l)
+	about := "correction " + x.Entry.String()
+	o := op.Op{ID: c.OwnOpID(about, county), Type: op.BookCorrected, Precedence: uint8(fusion.Priority)}
+	c.Send(ledger.Letter{Op: o, About: about, Stays: true, Fleeting: true}, x, []fusion.Site{county})
+	return nil
+}
+
+// takeCorrection lets a township change the numbers of its own people, since the county's warnings go to those.
+func takeCorrection(c *apply.Change, x state.BookCorrection, o *op.Op, _ uint64) error {
+	township := c.PeerOf(o.Origin)
+	u, _ := kv.Get[state.Unit](c, table.Unit.Of(x.Entry))
+	contact, _ := kv.Get[state.Contact](c, table.Contact.Of(x.Entry))
+	lives := state.Township{Name: township.Name, Code: township.Code}.Has(contact.Division, u.Org)
+	if !lives || len(x.Now) == 0 || !kv.Has(c, state.BookToldKey(o.Origin, x.Entry)) {
+		return fusion.E(fusion.NotAllowed, "not_below", "%s isn't one of the people of site %d", x.Entry, o.Origin)
+	}
+	if !slices.Equal(contact.Mobiles, x.Before) {
+		return nil
+	}
+	contact.Unit, contact.Mobiles = x.Entry, x.Now
+	// As a command of its own it is audited like any change of a number.
+	cmd, err := command.New(command.ContactSet, o.ID.Derive("contact"), c.Cmd.HLC, int64(c.At()), "system", contact)
+	if err != nil {
+		return err
+	}
+	cmd.From = state.SiteName(o.Origin)
+	return c.RunInBatch(cmd)
 }
 
 // endLink keeps nothing of a person, but that the county's entry mustn't bring them back.
