@@ -137,8 +137,8 @@ func (x *listing) due(s *Sender) bool {
 	case !listComplete(n):
 		return true
 	}
-	return (n.Kind.Warns() || x.ofOrder || x.ofRoster) && (!n.Elsewhere || x.leavesSome) &&
-		time.Since(x.listedAt) >= relistEvery
+	mayGrow := x.leavesSome || ((n.Kind.Warns() || x.ofOrder || x.ofRoster) && !n.Elsewhere)
+	return mayGrow && time.Since(x.listedAt) >= relistEvery
 }
 
 // choose returns the people who are missing on a notice's list, or have a new duty: first those who must
