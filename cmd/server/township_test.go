@@ -33,7 +33,8 @@ func TestATownshipFollowsItsCountysAddressBookAndKeepsItsOwnChanges(t *testing.T
 
 	editContact(t, top, 70202, func(c *state.Contact) { c.Duty = "镇长" })
 	changeByAPI(t, top, http.MethodPut, "/units/70204", state.Unit{Name: "赵六", Kind: state.PersonUnit})
-	changeByAPI(t, top, http.MethodPut, "/contacts/70204", state.Contact{Division: "331124100202", Mobiles: []string{"13900000004"}})
+	changeByAPI(t, top, http.MethodPut, "/contacts/70204",
+		state.Contact{Division: "331124100202", Mobiles: []string{"13900000004"}})
 	editContact(t, top, 70203, func(c *state.Contact) { c.Mobiles, c.Superior = []string{"13700000003"}, 70204 })
 	town.Until(time.Minute, "the county's changes", func() bool {
 		book = itemsAt[state.Contact](t, n, "/contacts")

@@ -30,40 +30,53 @@ func addSMSOperator(t *testing.T, n *siteNode) (texted func() []string) {
 	}
 }
 
+// awaitOperator waits until a site could text a person.
+func (r *realSite) awaitOperator(n *siteNode, unit fusion.Number) {
+	r.Until(time.Minute, "the operator", func() bool {
+		var forecast notify.Forecast
+		draft := notify.CallListDraft{Title: "试", Text: "试", Audience: state.Audience{Units: []fusion.Number{unit}}}
+		err := n.Session.Load().Call(r.T.Context(), http.MethodPost, "/call-lists/forecast", draft, &forecast)
+		return err == nil && forecast.Unreachable == 0
+	})
+}
+
+func overlapAt(t *testing.T, n *siteNode, path string) state.OverlapCounts {
+	var info wire.NoticeInfo
+	_ = n.Session.Load().Call(t.Context(), http.MethodGet, path, nil, &info) // it may not have come yet
+	return info.Overlap
+}
+
+// joinTownship returns when both sites know of their fast link, which only a first warning shows.
+func joinTownship(t *testing.T, county *realSite, top *siteNode) (*realSite, *siteNode) {
+	town, n := freshBox(county)
+	town.startTownship(n, town.Command(n, "init", "-join", townshipCode(t, top, false).Text))
+	town.Until(time.Minute, "the shared group", func() bool { return town.hasGroup(t, 70001) })
+	draft := notify.WarningDraft{Hazard: "11B04", Colour: warning.Blue}
+	path := "/notices/" + callAPI[wire.NoticeInfo](t, top, http.MethodPost, "/warnings", draft).ID.String()
+	town.Until(time.Minute, "the county to warn both its people", func() bool { return overlapAt(t, n, path).Above == 2 })
+	changeByAPI(t, n, http.MethodPost, path+"/stop", nil)
+	changeByAPI(t, top, http.MethodPost, path+"/stop", nil)
+	return town, n
+}
+
 func TestAPersonInBothAddressBooksIsWarnedOnceAndConfirmsOnce(t *testing.T) {
 	t.Parallel()
 	const wang, zhang = "13900000002", "13900000003" // 王五 gets an account at the township
 	county, top := newCounty(t, "")
-	town, n := freshBox(county)
-	town.startTownship(n, town.Command(n, "init", "-join", townshipCode(t, top, false).Text))
-	byCounty, byTown := addSMSOperator(t, top), addSMSOperator(t, n)
+	town, n := joinTownship(t, county, top)
+	byCounty := addSMSOperator(t, top)
 	book := itemsAt[state.Contact](t, n, "/contacts")
 	changeByAPI(t, n, http.MethodPut, "/users/wang",
 		wire.UserPut{User: state.User{Name: "wang", Unit: book[0].Unit, Roles: []fusion.Role{fusion.UnitRole}}})
-	town.Until(time.Minute, "the shared group", func() bool { return town.hasGroup(t, 70001) })
-	for site, node := range map[*realSite]*siteNode{county: top, town: n} {
-		site.Until(time.Minute, "the operator, and a way between the sites", func() bool {
-			network := callAPI[wire.Network](t, node, http.MethodGet, "/network", nil)
-			draft := notify.CallListDraft{Title: "试", Text: "试", Audience: state.Audience{Units: []fusion.Number{70202}}}
-			if node == n {
-				draft.Audience.Units = []fusion.Number{book[0].Unit}
-			}
-			forecast := callAPI[notify.Forecast](t, node, http.MethodPost, "/call-lists/forecast", draft)
-			return len(network.Sites) == 2 && forecast.Unreachable == 0
-		})
-	}
+	county.awaitOperator(top, 70202)
 
 	draft := notify.WarningDraft{Hazard: "11B03", Colour: warning.Red}
 	path := "/notices/" + callAPI[wire.NoticeInfo](t, top, http.MethodPost, "/warnings", draft).ID.String()
-	overlapAt := func(n *siteNode) state.OverlapCounts {
-		var info wire.NoticeInfo
-		_ = n.Session.Load().Call(t.Context(), http.MethodGet, path, nil, &info) // it may not have come yet
-		return info.Overlap
-	}
 	county.Until(time.Minute, "both sites to know of each other's list", func() bool {
-		return overlapAt(top).Twice == 1 && overlapAt(n).Above == 1 && len(byCounty()) == 2 && len(byTown()) > 0
+		return overlapAt(t, top, path).Twice == 1 && overlapAt(t, n, path).Above == 1 &&
+			len(byCounty()) == 2
 	})
-	if below := overlapAt(top).Below; !slices.Equal(below, []state.SiteCount{{Site: 8, People: 1}}) {
+	if below := overlapAt(t, top, path).Below; !slices.Equal(below, []state.SiteCount{{Site: 8, People: 1}}) {
 		t.Errorf("the county warns for its townships: %+v", below)
 	}
 	if waiting := callAPI[wire.NoticeInfo](t, n, http.MethodGet, path, nil).WaitingAbove; len(waiting) != 1 ||
@@ -76,9 +89,9 @@ func TestAPersonInBothAddressBooksIsWarnedOnceAndConfirmsOnce(t *testing.T) {
 			return r.Name == "王五" && r.Confirmed.Means == state.BySite
 		})
 	})
-	if !slices.Equal(byCounty(), []string{wang, zhang}) || !slices.Equal(byTown(), []string{wang}) {
-		t.Errorf("the county has texted %q, and the township %q", byCounty(), byTown())
-	}
+	// It comes only now, since a township waits just some seconds for a slow county.
+	byTown := addSMSOperator(t, n)
+	town.awaitOperator(n, book[0].Unit)
 
 	listedAtTown := func() (names []string) {
 		for _, r := range itemsAt[state.Recipient](t, n, path+"/recipients") {
@@ -95,14 +108,34 @@ func TestAPersonInBothAddressBooksIsWarnedOnceAndConfirmsOnce(t *testing.T) {
 		})
 		county.Restart(top)
 		county.Until(time.Minute, "the county to have him back", func() bool {
-			return listedAtTown() == nil && overlapAt(top).Twice == 1 && overlapAt(n).Above == 1
+			return listedAtTown() == nil && overlapAt(t, top, path).Twice == 1 && overlapAt(t, n, path).Above == 1
 		})
 	}
-	if !slices.Equal(byTown(), []string{wang}) {
-		t.Errorf("the township has texted %q", byTown())
+	if !slices.Equal(byCounty(), []string{wang, zhang}) || len(byTown()) > 0 {
+		t.Errorf("the county has texted %q, and the township %q", byCounty(), byTown())
 	}
 
 	top.Kill()
-	own := callAPI[wire.NoticeInfo](t, n, http.MethodPost, "/warnings", notify.WarningDraft{Hazard: "11B01", Colour: warning.Red})
-	town.Until(time.Minute, "the township's own warning "+own.Title, func() bool { return slices.Contains(byTown(), zhang) })
+	changeByAPI(t, n, http.MethodPost, "/warnings", notify.WarningDraft{Hazard: "11B01", Colour: warning.Red})
+	town.Until(time.Minute, "the township's own warning", func() bool { return slices.Contains(byTown(), zhang) })
+}
+
+func TestATownshipSendsAWarningAndItsLiftingToThePeopleWhomItsCountyLacks(t *testing.T) {
+	t.Parallel()
+	const own = "13900000009"
+	county, top := newCounty(t, "")
+	town, n := joinTownship(t, county, top)
+	changeByAPI(t, n, http.MethodPut, "/units/80199", state.Unit{Name: "孙七", Kind: state.PersonUnit})
+	changeByAPI(t, n, http.MethodPut, "/contacts/80199", state.Contact{Mobiles: []string{own}})
+	byCounty, byTown := addSMSOperator(t, top), addSMSOperator(t, n)
+	county.awaitOperator(top, 70202)
+	town.awaitOperator(n, 80199)
+	count := func(texted []string, number string) int {
+		return len(slices.DeleteFunc(texted, func(other string) bool { return other != number }))
+	}
+	draft := notify.WarningDraft{Hazard: "11B03", Colour: warning.Red}
+	id := callAPI[wire.NoticeInfo](t, top, http.MethodPost, "/warnings", draft).ID
+	town.Until(time.Minute, "the warning", func() bool { return count(byTown(), own) == 1 && len(byCounty()) == 2 })
+	changeByAPI(t, top, http.MethodPost, "/warnings/"+id.String()+"/cancel", struct{}{})
+	town.Until(time.Minute, "the lifting", func() bool { return count(byTown(), own) == 2 && len(byCounty()) == 4 })
 }

@@ -84,7 +84,8 @@ func (c *county) warnEach(ctx context.Context, hazard warning.Hazard, operator *
 	for i := 0; i < townships && err == nil; i++ {
 		what := fmt.Sprintf("the county's warning %d reaches the people of %s", texts, townName(i))
 		err = c.Soon(ctx, what, time.Minute, func() (bool, error) {
-			return len(slices.DeleteFunc(operator.Got(), func(x outside.Text) bool { return x.To != mobileIn(i) })) >= texts, nil
+			got := slices.DeleteFunc(operator.Got(), func(x outside.Text) bool { return x.To != mobileIn(i) })
+			return len(got) >= texts, nil
 		})
 	}
 	return info.ID, err
