@@ -299,7 +299,7 @@ const warningsEn: typeof warningsZh = {
   only_some: 'Only {n} named here. The People tab has everybody.',
   without_silent: 'The people of {n} unreached site is not counted | The people of {n} unreached sites are not counted',
   warned_above: 'Not counted: {n} of our people, whom the site above warns. If its link fails, we take over the rest',
-  by_above: '{n} warned from above', from_here: '{n} more are warned from here: see Coverage',
+  by_above: '{n} warned from above', from_here: '{n} more warned from here: see Coverage',
   above_state: {
     stuck: '{n} out of its reach or overdue. Call them, or send somebody:', unreached: '{n} without a receipt:',
     unconfirmed: '{n} reached, but not confirmed:',
