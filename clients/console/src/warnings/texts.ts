@@ -142,7 +142,7 @@ const warningsZh = {
     partners_hear: '播报的通话组里有协同单位{names}：正在收听语音的会听到，只开网页或 TAK 的听不到。',
     partners_left_out: '协同单位{names}不是组员，收不到这条的文字；如有需要，请在组里另发消息或电话通知。',
     partners_miss: '协同单位{names}不在线，现在收不到公开预警及其变更，请电话通知。',
-    sites_below: '区域内的下级站点另行通知各自的人员。', only_here: '仅通知指定的人，不发往其他站点。',
+    sites_below: '区域内的下级站点也会收到，并通知本站名单以外的人员。', only_here: '仅通知指定的人，不发往其他站点。',
     unanswered: '服务器没有应答，不确定是否已发出。请再按一次发布，不会重复发送。', discard: '放弃',
     discard_ask: '放弃已经填写的内容？',
   },
