@@ -33,6 +33,11 @@ type RecipientQuery struct {
 }
 
 func (x RecipientQuery) matches(r state.Recipient) bool {
+	unanswered := r
+	unanswered.Answers = state.Answers{}
+	if r.Why == state.MergedAway && x.State(unanswered) { // such a row is shown only for its answers
+		return false
+	}
 	return x.State(r) && (x.Division == "" || x.Division.Contains(r.Division)) &&
 		(strings.Contains(r.Name, x.Text) || strings.Contains(r.Duty, x.Text) || r.Unit.String() == x.Text)
 }
@@ -58,7 +63,7 @@ func (e *Evidence) Recipients(
 			return nil, err
 		}
 		read := 0
-		err = v.EachRecipient(id, q.From.Site, q.From.Unit, func(x state.Recipient) bool {
+		err = v.EachWithAnswers(id, q.From.Site, q.From.Unit, func(x state.Recipient) bool {
 			read++
 			x.UnreadText = unread[x.Unit]
 			switch {

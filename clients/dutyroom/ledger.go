@@ -2,7 +2,9 @@ package dutyroom
 
 import (
 	"cmp"
+	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/wire"
@@ -139,7 +141,7 @@ func (x ledgerReader) read(id fusion.ID) (evidence.CallLedger, error) {
 // people lists the chosen recipients, with their numbers as the address book would show them to the actor.
 func (x ledgerReader) people(v *state.View, id fusion.ID) (people []evidence.Person, _ error) {
 	chosen := x.common.Selection
-	err := v.EachRecipient(id, chosen.Site, 0, func(r state.Recipient) bool {
+	err := v.EachWithAnswers(id, chosen.Site, 0, func(r state.Recipient) bool {
 		if chosen.Has(r) {
 			people = append(people, evidence.Person{Recipient: r})
 		}
@@ -149,6 +151,7 @@ func (x ledgerReader) people(v *state.View, id fusion.ID) (people []evidence.Per
 		return nil, fusion.E(fusion.BadRequest, "ledger_too_long",
 			"a ledger lists at most %d people: choose a site, a division or those who must confirm", maxExport)
 	}
+	people = withTwinsJoined(people)
 	for i := 0; i < len(people) && err == nil && x.actor.SeesContacts(); i++ {
 		if p := &people[i]; p.Site == x.common.Site.Number {
 			var contact state.Contact
@@ -157,4 +160,21 @@ func (x ledgerReader) people(v *state.View, id fusion.ID) (people []evidence.Per
 		}
 	}
 	return people, err
+}
+
+// withTwinsJoined moves what people have answered at their township into the row that counts them, if it finds just one.
+func withTwinsJoined(people []evidence.Person) []evidence.Person {
+	rowsOf := make(map[string][]int)
+	for i, p := range people {
+		if p.Township != 0 {
+			key := fmt.Sprint(p.Township, p.Name)
+			rowsOf[key] = append(rowsOf[key], i)
+		}
+	}
+	for i, p := range people {
+		if rows := rowsOf[fmt.Sprint(p.Site, p.Name)]; p.HasLeft() && len(rows) == 1 {
+			people[rows[0]].Answers, people[i].Unit = p.Answers.With(people[rows[0]].Answers), 0
+		}
+	}
+	return slices.DeleteFunc(people, func(p evidence.Person) bool { return p.Unit == 0 })
 }

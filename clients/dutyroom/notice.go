@@ -113,7 +113,7 @@ func (ns *Notices) Get(_ context.Context, by *dispatch.Actor, id fusion.ID) (wir
 			x.Newer, err = v.NewerWarnings(x.Notice)
 		}
 		if err == nil && x.Overlap.Above > 0 {
-			x.WaitingAbove, err = notify.WaitingAtCounty(v, id)
+			x.WaitingAbove, err = notify.WaitingAtCounty(v, x.Notice)
 		}
 		if err == nil && ns.answersAreDue(x.Notice) {
 			x.Unlisted, err = v.UnlistedSites(id) // they count unreached people, whose names haven't arrived

@@ -16,6 +16,8 @@ type FreeNumbers struct {
 	used      map[fusion.Number]bool
 	retired   []fusion.Number // sorted
 	last      fusion.Number
+
+	lastInBook fusion.Number // the highest number in the address book
 }
 
 // rangeStart gives the number after which those of a kind begin at a new site.
@@ -34,8 +36,13 @@ func NewFreeNumbers(v *state.View, emergency emergency.Plan, kind string) (*Free
 		return nil, err
 	}
 	f := &FreeNumbers{site: site.Number, emergency: emergency, used: make(map[fusion.Number]bool),
-		last: fusion.NewNumber(site.Number, rangeStart(kind))}
-	err = v.EachUnit(func(u state.Unit) { f.markUsed(u.Number, kind == "unit" && u.Kind == state.PersonUnit) })
+		last: fusion.NewNumber(site.Number, rangeStart(kind)), lastInBook: fusion.FirstInBook - 1}
+	err = v.EachUnit(func(u state.Unit) {
+		f.markUsed(u.Number, kind == "unit" && u.Kind == state.PersonUnit)
+		if u.Number.InBook() {
+			f.lastInBook = max(f.lastInBook, u.Number)
+		}
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -124,6 +131,24 @@ func (f *FreeNumbers) Next() fusion.Number {
 		}
 		f.used[n], f.last = true, n
 		return n
+	}
+	return 0
+}
+
+// NextForContact is Next for somebody without a device, who gets a number of the address book when the site's are scarce.
+func (f *FreeNumbers) NextForContact() fusion.Number {
+	if f.Scarce() {
+		return f.nextInBook()
+	}
+	return f.Next()
+}
+
+func (f *FreeNumbers) nextInBook() fusion.Number {
+	for f.lastInBook < fusion.LastInBook {
+		f.lastInBook++
+		if _, retired := slices.BinarySearch(f.retired, f.lastInBook); !retired {
+			return f.lastInBook
+		}
 	}
 	return 0
 }

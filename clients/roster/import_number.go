@@ -29,8 +29,7 @@ type numbering struct {
 	useBook      bool                       // people who needn't be dialled get a number from the address book's range
 	useIDs       bool                       // people who needn't be dialled, but are reached, get an undialled ID
 	lastID       fusion.Number
-	hasMobiles   bool          // somebody in the list has a telephone
-	lastInBook   fusion.Number // the highest number in the address book
+	hasMobiles   bool // somebody in the list has a telephone
 }
 
 func newNumbering(v *state.View, site fusion.Site, dialPlan emergency.Plan, list *List) (*numbering, error) {
@@ -40,7 +39,7 @@ func newNumbering(v *state.View, site fusion.Site, dialPlan emergency.Plan, list
 	}
 	m := &numbering{
 		site: site, free: free, unitsByName: make(map[string][]fusion.Number), taken: make(map[fusion.Number]bool),
-		lastInBook: fusion.FirstInBook - 1, mergedByName: make(map[string][]state.Unit),
+		mergedByName: make(map[string][]state.Unit),
 	}
 	unnumbered, reached := 0, 0
 	for i := range list.Len() {
@@ -57,9 +56,6 @@ func newNumbering(v *state.View, site fusion.Site, dialPlan emergency.Plan, list
 		}
 	}
 	err = v.EachUnit(func(u state.Unit) {
-		if u.Number.InBook() {
-			m.lastInBook = max(m.lastInBook, u.Number)
-		}
 		if namesakes, listed := m.unitsByName[u.Name]; listed && !u.Revoked {
 			m.unitsByName[u.Name] = append(namesakes, u.Number)
 		} else if listed && u.Into != 0 && !u.SelfNamed {
@@ -155,13 +151,9 @@ func (m *numbering) next(v *state.View) (fusion.Number, error) {
 }
 
 func (m *numbering) nextInBook(v *state.View) (fusion.Number, error) {
-	for m.lastInBook < fusion.LastInBook {
-		m.lastInBook++
-		if _, retired := slices.BinarySearch(m.free.retired, m.lastInBook); retired {
-			continue
-		}
-		if kind, err := v.KindOf(m.lastInBook); err != nil || kind == unusedNumberKind {
-			return m.lastInBook, err
+	for n := m.free.nextInBook(); n != 0; n = m.free.nextInBook() {
+		if kind, err := v.KindOf(n); err != nil || kind == unusedNumberKind {
+			return n, err
 		}
 	}
 	return 0, fusion.E(fusion.Full, "no_number_left", "the address book is full")

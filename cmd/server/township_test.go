@@ -51,6 +51,11 @@ func TestATownshipFollowsItsCountysAddressBookAndKeepsItsOwnChanges(t *testing.T
 			return slices.Equal(c.Mobiles, []string{mobile}) && c.Duty == ""
 		})
 	}
+
+	editContact(t, top, 70203, func(c *state.Contact) { c.Division = "331124101000" })
+	town.Until(time.Minute, "the news that he has moved away", func() bool {
+		return callAPI[state.Contact](t, n, http.MethodGet, "/contacts/"+zhang.String(), nil).Division == "331124101000"
+	})
 }
 
 func TestATownshipKeepsItsMembersOverAWrongClickAndItsNumberOverANewServer(t *testing.T) {

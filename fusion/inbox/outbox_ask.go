@@ -18,7 +18,7 @@ type question struct {
 }
 
 // Ask follows a press of the key for 收到. It gives send a text that names one item which still waits, if there is one.
-// send calls left with true when the text has left, and with false if the network gives it up.
+// send calls left with true when the text has left or arrived, and with false if the network gives it up.
 func (o *Outbox) Ask(b *Inbox, to string, press fusion.ID, send func(text string, left func(bool))) {
 	if q := o.lanesOf(to).question; q != nil && q.after == press {
 		return
@@ -55,7 +55,10 @@ func (o *Outbox) lastQuestion(to string) (q question) {
 	return q
 }
 
-// isAnsweredBy reports whether a press was made after the question had left. Gateways give times in whole seconds.
+// readingTime keeps a key that is pressed twice from confirming a question that nobody has read.
+const readingTime = 3 * time.Second
+
+// isAnsweredBy reports whether a press was made after the question could be read. Gateways give times in whole seconds.
 func (q question) isAnsweredBy(press fusion.ID, at time.Time) bool {
-	return !q.left.IsZero() && press != q.after && !at.Before(q.left.Truncate(time.Second))
+	return !q.left.IsZero() && press != q.after && !at.Before(q.left.Add(readingTime).Truncate(time.Second))
 }

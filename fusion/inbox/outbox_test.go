@@ -161,9 +161,11 @@ func TestARadioWithoutAKeypadConfirmsTwoOrdersOneByOne(t *testing.T) {
 	h := s.newHandset()
 	orders := map[string]fusion.ID{"上山": s.order(team, person, "上山"), "过桥": s.order(team, person, "过桥")}
 	h.receive()
+	began := time.Now()
+	at := began.Add(time.Minute) // a press with time to read
 	press := func(id byte, arrives bool) (question string) {
 		in := inbox.Incoming{ID: fusion.ID{id}, Text: "收到", ByKey: true}
-		_, _, _ = h.outbox.Say(t.Context(), h.inbox(), in, time.Now(), "h")
+		_, _, _ = h.outbox.Say(t.Context(), h.inbox(), in, at, "h")
 		h.outbox.Ask(h.inbox(), "h", in.ID, func(text string, left func(bool)) {
 			question = text
 			left(arrives)
@@ -186,6 +188,11 @@ func TestARadioWithoutAKeypadConfirmsTwoOrdersOneByOne(t *testing.T) {
 	if h.say("收到"); len(confirmed()) > 0 {
 		t.Fatalf("%q is confirmed without an answer to a question that has arrived", confirmed())
 	}
+	at = began.Add(2*time.Second - 1) // too soon, however long this test takes
+	if press(5, true); len(confirmed()) > 0 {
+		t.Fatalf("a key that is pressed twice has confirmed %q", confirmed())
+	}
+	at = time.Now().Add(time.Minute)
 	next := press(3, true)
 	if got := confirmed(); len(got) != 1 || !asksFor(question, got[0]) || asksFor(next, got[0]) {
 		t.Fatalf("it was asked %q, has confirmed %q, and is asked %q", question, got, next)

@@ -19,6 +19,7 @@ import (
 type resident struct {
 	state.Contact // its division is the site's if the person has none
 	name, org     string
+	countysName   string    // empty unless the county's address book has them too
 	unplaced      bool      // they have no division of their own
 	fix           state.Fix // zero: the location is unknown
 	bareAccount   bool      // see isBareAccount
@@ -40,8 +41,13 @@ func residentsAndGuests(v *state.View) ([]resident, error) {
 	place, err2 := v.Place()
 	contacts, err3 := v.Contacts()
 	fixes, err4 := v.Fixes()
-	if err := cmp.Or(err1, err2, err3, err4); err != nil {
+	links, err5 := v.BookLinks(place.Parent)
+	if err := cmp.Or(err1, err2, err3, err4, err5); err != nil {
 		return nil, err
+	}
+	countysNames := make(map[fusion.Number]string, len(links))
+	for _, l := range links {
+		countysNames[v.CurrentNumber(l.Unit)] = l.Given.Name
 	}
 	var list []resident
 	own := state.DivisionOf(place.Code)
@@ -50,7 +56,7 @@ func residentsAndGuests(v *state.View) ([]resident, error) {
 		if u.Revoked || (u.Kind == state.GatewayUnit && !u.IsPartners()) || !ours {
 			return
 		}
-		r := resident{name: u.Label(), org: u.Org, guest: u.IsPartners()}
+		r := resident{name: u.Label(), org: u.Org, guest: u.IsPartners(), countysName: countysNames[u.Number]}
 		r.Contact = byUnit(contacts, u.Number, func(c state.Contact) fusion.Number { return c.Unit })
 		r.fix = byUnit(fixes, u.Number, func(f state.Fix) fusion.Number { return f.Unit })
 		r.Unit, r.unplaced = u.Number, r.Division == ""
@@ -161,7 +167,7 @@ func chooseAmong(v *state.View, people []resident, duty dutyroster.Now, n state.
 	listening func(fusion.Number) bool) ([]state.Recipient, error) {
 	c := chooser{notice: n, cfg: cfg, now: now, named: make(map[fusion.Number]bool), earlier: make(map[fusion.Number]priorState)}
 	c.duty = duty
-	if err := cmp.Or(c.readNamed(v), c.readEarlier(v)); err != nil {
+	if err := cmp.Or(c.readNamed(v), c.readEarlier(v, people)); err != nil {
 		return nil, err
 	}
 	var list []state.Recipient
@@ -252,7 +258,7 @@ func (c *chooser) readRevoked(v *state.View, order state.RollCall) error {
 
 // readEarlier fills c.earlier and c.lost from the warning's earlier messages, the latest first. It reads all of them,
 // since an update may be replaced before it has reached everybody.
-func (c *chooser) readEarlier(v *state.View) error {
+func (c *chooser) readEarlier(v *state.View, people []resident) error {
 	site, err := v.Site()
 	if err != nil {
 		return err
@@ -265,36 +271,43 @@ func (c *chooser) readEarlier(v *state.View) error {
 		}
 		receiptsLost, err := v.OlderThanRestore(old)
 		withTAK, takErr := readTAK()
-		if err := cmp.Or(err, takErr); err != nil {
+		left, leftErr := leftToCounty(v, old, people)
+		if err := cmp.Or(err, takErr, leftErr); err != nil {
 			return false, err
 		}
+		for _, r := range left {
+			c.notePrior(old, r, false)
+		}
 		return true, v.EachRecipient(old.ID, site.Number, 0, func(r state.Recipient) bool {
-			if r.Site != site.Number {
-				return false
+			if r.Site == site.Number {
+				r.Unit = v.CurrentNumber(r.Unit)
+				c.notePrior(old, r, receiptsLost || withTAK[r.Unit])
 			}
-			r.Unit = v.CurrentNumber(r.Unit)
-			prior := c.earlier[r.Unit]
-			hasAnswered := r.Answers != state.Answers{} // which a program may do without a receipt
-			mayHaveIt := receiptsLost || hasAnswered || withTAK[r.Unit]
-			prior.attempted = prior.attempted || mayHaveIt || r.Sent.At != 0 || r.Texts+r.Calls > 0
-			prior.byVoice = prior.byVoice || onlyByVoice(r)
-			if !prior.listed && r.Late() {
-				prior.overdue, prior.overdueColour = r.Overdue, old.Part(r.Part).Colour
-			}
-			if told := toldColour(old, r); !prior.listed || (!prior.settled && prior.colour.Above(told)) {
-				prior.colour = told
-			}
-			prior.listed = true
-			wasToBeCalled := r.Rule != 0 && r.Why != state.GotEarlier // not just as a follow-up
-			confirmed := r.Confirmed.At != 0
-			if !prior.settled && r.Answered() && (wasToBeCalled || confirmed) {
-				prior.settled = true
-				prior.answeredFor = confirmed || r.Covered != 0
-			}
-			c.earlier[r.Unit] = prior
-			return true
+			return r.Site == site.Number
 		})
 	})
+}
+
+// notePrior adds a person's row of an earlier message to c.earlier.
+func (c *chooser) notePrior(old state.Notice, r state.Recipient, mayHaveIt bool) {
+	prior := c.earlier[r.Unit]
+	hasAnswered := r.Answers != state.Answers{} // which a program may do without a receipt
+	prior.attempted = prior.attempted || mayHaveIt || hasAnswered || r.Sent.At != 0 || r.Texts+r.Calls > 0
+	prior.byVoice = prior.byVoice || onlyByVoice(r)
+	if !prior.listed && r.Late() {
+		prior.overdue, prior.overdueColour = r.Overdue, old.Part(r.Part).Colour
+	}
+	if told := toldColour(old, r); !prior.listed || (!prior.settled && prior.colour.Above(told)) {
+		prior.colour = told
+	}
+	prior.listed = true
+	wasToBeCalled := r.Rule != 0 && r.Why != state.GotEarlier // not just as a follow-up
+	confirmed := r.Confirmed.At != 0
+	if !prior.settled && r.Answered() && (wasToBeCalled || confirmed) {
+		prior.settled = true
+		prior.answeredFor = confirmed || r.Covered != 0
+	}
+	c.earlier[r.Unit] = prior
 }
 
 // unitsWithTAK returns those who may have a warning without our knowing, since not every TAK app sends receipts.

@@ -179,7 +179,8 @@ func (l *lister) choose(v *state.View, entry *listing) (unlisted []state.Recipie
 	if err != nil {
 		return nil, err
 	}
-	return l.leaveToCounty(v, entry, unlisted)
+	unlisted, err = l.leaveToCounty(v, entry, unlisted)
+	return unlisted, cmp.Or(err, l.markTwins(v, entry.notice, unlisted))
 }
 
 // readPeople reads the people anew for a new notice, since those who were entered just before must get it too.

@@ -28,6 +28,8 @@ type neighbour struct {
 	isCounty bool
 }
 
+func isTownship(code string) bool { return state.DivisionOf(code).Level() >= warning.Township }
+
 // neighboursFor returns those that have a warning from us, or have given it to us.
 func neighboursFor(v *state.View, n state.Notice) (list []neighbour, _ error) {
 	upgraded, err := v.Upgraded()
@@ -37,7 +39,6 @@ func neighboursFor(v *state.View, n state.Notice) (list []neighbour, _ error) {
 	site, err1 := v.Site()
 	place, err2 := v.Place()
 	routes, err3 := v.Routes()
-	isTownship := func(code string) bool { return state.DivisionOf(code).Level() >= warning.Township }
 	if state.DivisionOf(place.Code).Level() == warning.Province { // it has a thousand sites, and no township of its own
 		return nil, nil
 	}
@@ -61,9 +62,13 @@ func (r resident) fingerprint() uint64 {
 	for i, m := range r.Mobiles {
 		numbers[i] = numberKey(m)
 	}
-	sum := sha256.Sum256([]byte(r.name + "\x00" + cmp.Or(strings.Join(numbers, " "), string(r.Division))))
+	name := cmp.Or(r.countysName, r.name)
+	sum := sha256.Sum256([]byte(name + "\x00" + cmp.Or(strings.Join(numbers, " "), string(r.Division))))
 	return binary.BigEndian.Uint64(sum[:])
 }
+
+// isKnownToCounty reports whether a twin is surely the same person. A name alone proves too little.
+func (r resident) isKnownToCounty() bool { return len(r.Mobiles) > 0 || r.countysName != "" }
 
 func (r resident) livesIn(township state.Peer) bool {
 	if r.unplaced {
@@ -115,7 +120,7 @@ func (x *listing) readCountysWord(v *state.View) (countysWord, state.Overlap, er
 	told, err2 := v.Overlap(x.notice.ID, place.Parent)
 	neighbours, err3 := neighboursFor(v, x.notice)
 	w := countysWord{version: told.Version}
-	w.linked = slices.ContainsFunc(neighbours, func(n neighbour) bool { return n.isCounty })
+	w.linked = !told.Stopped && slices.ContainsFunc(neighbours, func(n neighbour) bool { return n.isCounty })
 	w.awaited = w.linked && w.version == 0 && time.Since(x.firstSeen) < overlapWait
 	return w, told, cmp.Or(err1, err2, err3)
 }
@@ -258,9 +263,10 @@ func (l *lister) twins(
 	v *state.View, n state.Notice, rows []state.Recipient, other neighbour, theirs state.Overlap, x *exchange,
 ) (twins []state.Twin) {
 	there, byID := factsByFingerprint(theirs), make(map[uint64][]state.Recipient)
+	inItsBook, _ := v.ToldTo(other.Site) // also who has moved away; after an error they are warned twice
 	for _, r := range rows {
 		p := l.resident(r.Unit)
-		if p.Unit == 0 || p.guest || (!other.isCounty && !p.livesIn(other.Peer)) {
+		if p.Unit == 0 || p.guest || (!other.isCounty && !p.livesIn(other.Peer) && !inItsBook[p.Unit]) {
 			continue
 		}
 		id := p.fingerprint()
@@ -274,15 +280,19 @@ func (l *lister) twins(
 		}
 		r := byID[id][0]
 		p := l.resident(r.Unit)
-		if other.isCounty && l.mayGiveBack(v, n, r, there[id]) {
+		switch {
+		case other.isCounty && !theirs.Stopped && l.mayGiveBack(v, n, r, there[id]):
 			x.leave = append(x.leave, r.Unit)
-			continue
+		case !other.isCounty || p.isKnownToCounty():
+			twins = append(twins, state.Twin{Fingerprint: id, Facts: l.factsOf(n, p, r)})
+			if f := newProof(r, there[id], Label(other.Name)); f.What != "" {
+				f.Notice, f.Unit, f.Means = n.ID, r.Unit, state.BySite
+				x.found = append(x.found, f)
+			}
 		}
-		twins = append(twins, state.Twin{Fingerprint: id, Facts: l.factsOf(n, p, r)})
-		if what := newProof(r, there[id]); what != "" && len(p.Mobiles) > 0 { // a name alone proves too little
-			x.found = append(x.found,
-				state.Finding{Notice: n.ID, Unit: r.Unit, What: what, Means: state.BySite, Via: Label(other.Name)})
-		}
+	}
+	if other.isCounty && theirs.Version != 0 {
+		x.found = append(x.found, l.recount(n, rows, there)...)
 	}
 	return twins
 }
@@ -306,14 +316,18 @@ func (l *lister) factsOf(n state.Notice, p resident, r state.Recipient) state.Tw
 	return facts
 }
 
-func newProof(r state.Recipient, there state.TwinFacts) state.FindingKind {
+func newProof(r state.Recipient, there state.TwinFacts, site string) state.Finding {
 	switch {
 	case there.Has(state.TwinConfirmed) && r.Confirmed.At == 0:
-		return state.FoundConfirmed
+		return state.Finding{What: state.FoundConfirmed, Via: site}
 	case there.Has(state.TwinReached) && !r.Reached():
-		return state.FoundDelivered
+		return state.Finding{What: state.FoundDelivered, Via: site}
+	case there.Has(state.TwinSent) && r.Sent.At == 0:
+		return state.Finding{What: state.FoundSentThere, Via: site}
+	case !there.Has(state.TwinSent) && r.IsOnlySentThere() && r.Sent.Via == site:
+		return state.Finding{What: state.FoundSentThere}
 	}
-	return ""
+	return state.Finding{}
 }
 
 // WaitingAbove is one of our people whom only the county lists, and who hasn't got the warning or has to confirm it.
@@ -325,27 +339,16 @@ type WaitingAbove struct {
 }
 
 // WaitingAtCounty lists them, the stuck ones first, so that the township can send somebody.
-func WaitingAtCounty(v *state.View, notice fusion.ID) (list []WaitingAbove, _ error) {
-	site, err1 := v.Site()
-	place, err2 := v.Place()
-	told, err3 := v.Overlap(notice, place.Parent)
-	if err := cmp.Or(err1, err2, err3); err != nil || len(told.People) == 0 {
-		return nil, err
-	}
-	people, err := residents(v)
-	above := factsByFingerprint(told)
-	for _, p := range people {
-		facts, isTwin := above[p.fingerprint()]
-		if !isTwin || isSettled(facts, facts.Has(state.TwinMustConfirm)) {
-			continue
-		}
-		if _, isListed, _ := v.Recipient(notice, site.Number, p.Unit); !isListed { // after an error they are named
-			list = append(list, WaitingAbove{Unit: p.Unit, Name: p.name, Reached: facts.Has(state.TwinReached),
-				Stuck: facts&(state.TwinTexted|state.TwinCalled) == 0})
+func WaitingAtCounty(v *state.View, n state.Notice) (list []WaitingAbove, _ error) {
+	people, err1 := residents(v)
+	rows, err2 := leftToCounty(v, n, people)
+	for _, r := range rows {
+		if !r.Answered() {
+			list = append(list, WaitingAbove{Unit: r.Unit, Name: r.Name, Reached: r.Reached(), Stuck: r.Unreachable != ""})
 		}
 	}
 	slices.SortStableFunc(list, func(a, b WaitingAbove) int { return firstIf(a.Stuck, b.Stuck) })
-	return list, err
+	return list, cmp.Or(err1, err2)
 }
 
 func isSettled(facts state.TwinFacts, mustConfirm bool) bool {

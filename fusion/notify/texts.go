@@ -41,7 +41,7 @@ func (s *Sender) textDue(p *person) (time.Time, bool) {
 		return last.ended.Add(outOfReachPause), true
 	case p.waitsForTerminal(): // its link may be down, so a mobile gets the text too
 		return last.ended.Add(s.cfg.PageWait), true
-	case neverTexted && p.Sent.Means == state.BySite: // the county has texted them
+	case neverTexted && p.Sent.Means == state.BySite: // the county or their township has texted them
 	case neverTexted && p.Sent.Means == state.ByPage: // their page may confirm first, which saves the text
 		return p.listedAt.Add(s.cfg.PageWait), true
 	case neverTexted:

@@ -47,15 +47,16 @@ func SilentSites(r kv.Source, n Notice) []SentSite {
 	list = slices.CompactFunc(list, func(a, b SentSite) bool { return a.Site == b.Site })
 	self, _ := kv.Get[Site](r, table.Site.Key())
 	t := TreeOf(r)
-	// n.Above[0] may be a parent to which we have only escalated our own warning. It has sent us the notice only if the
-	// issuer's name ends in its number.
-	fromAbove := len(n.Above) > 0 && strings.HasSuffix(n.By, ForeignName("", n.Above[0]))
+	fromAbove := len(n.Above) > 0 && n.CameFrom(n.Above[0])
 	return slices.DeleteFunc(list, func(s SentSite) bool {
 		// A site that has moved to another parent reports there, if that parent is below the site that warned us.
 		moved := fromAbove && t.Members.Has(s.Site) && !t.Within(s.Site, self.Number) && t.Within(s.Site, n.Above[0])
 		return moved || kv.Has(r, SiteTallyKey(n.ID, s.Site))
 	})
 }
+
+// CameFrom reports whether a site has sent us the notice. Above also has a parent to which we have escalated our own.
+func (n Notice) CameFrom(s fusion.Site) bool { return strings.HasSuffix(n.By, ForeignName("", s)) }
 
 // revokedWhileWarning lists the sites that were revoked while a notice is open, and before all their people had
 // confirmed. The issuer must know, since nobody calls the remaining people.
@@ -141,9 +142,18 @@ func (v *View) EndedSites(n Notice) ([]SiteTally, error) {
 func (v *View) UnlistedSites(id fusion.ID) ([]SiteTally, error) {
 	return kv.Ask(v.r, func(r kv.Source) []SiteTally {
 		self, _ := kv.Get[Site](r, table.Site.Key())
-		return slices.DeleteFunc(kv.List[SiteTally](r, ListKey(id, SiteTallyTag)), func(s SiteTally) bool {
-			return s.Site == self.Number || s.Delivered >= s.Listed || hasAllRecipients(r, id, s)
-		})
+		var list []SiteTally
+		for _, s := range kv.List[SiteTally](r, ListKey(id, SiteTallyTag)) {
+			lacksNames := !hasAllRecipients(r, id, s)
+			if s.Twins.Listed > 0 && !RoutesOf(r).Fast.Has(s.Site) { // we know them, but not which of them it has reached
+				s.Add(s.Twins, 1)
+				lacksNames = true
+			}
+			if s.Site != self.Number && s.Delivered < s.Listed && lacksNames {
+				list = append(list, s)
+			}
+		}
+		return list
 	})
 }
 
@@ -176,6 +186,9 @@ type SiteProgress struct {
 	Moved     Millis `cbor:"1,keyasint,omitempty"` // when its tally last grew in Listed or Sent, by our clock
 	Obstacles Tally  `cbor:"2,keyasint"`           // of the recipients that it has sent us
 	Named     int    `cbor:"3,keyasint,omitempty"` // the number of recipients that it has sent us
+
+	Ours   Tally `cbor:"4,keyasint,omitzero"` // our own recipients who live there
+	Theirs Tally `cbor:"5,keyasint,omitzero"` // its SiteTally.Twins
 }
 
 // Waiting counts the people to whom nothing was sent, and for whom no obstacle is known. Bounced people count

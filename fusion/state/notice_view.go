@@ -100,9 +100,14 @@ func (v *View) Recipient(id fusion.ID, s fusion.Site, unit fusion.Number) (x Rec
 
 // EachRecipient visits a notice's recipients by site and unit, from the given ones on, until visit returns false.
 func (v *View) EachRecipient(id fusion.ID, s fusion.Site, unit fusion.Number, visit func(Recipient) bool) error {
+	return v.EachWithAnswers(id, s, unit, func(x Recipient) bool { return x.Why == MergedAway || visit(x) })
+}
+
+// EachWithAnswers is EachRecipient, and adds the uncounted rows that have what a person has answered at their township.
+func (v *View) EachWithAnswers(id fusion.ID, s fusion.Site, unit fusion.Number, visit func(Recipient) bool) error {
 	return v.try(func(r kv.Source) {
 		kv.Each(r, ListKey(id, RecipientTag), RecipientKey(id, s, unit), kv.Ascending, func(_ kv.Key, x Recipient) bool {
-			if x.Why == MergedAway { // the person is on the list under another number
+			if x.Why == MergedAway && (!x.HasLeft() || x.Answers == Answers{}) { // the person has another row
 				return true
 			}
 			return visit(x)

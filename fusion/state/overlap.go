@@ -16,6 +16,8 @@ type Overlap struct {
 	People []Twin      `json:"people,omitempty" cbor:"3,keyasint,omitempty"`
 	// Version is set by Apply. A later overlap replaces an earlier one as a whole.
 	Version uint64 `json:"-" cbor:"4,keyasint,omitempty"`
+	// Stopped says that the telling site does nothing more for anybody. Its last People stay, for their proofs.
+	Stopped bool `json:"-" cbor:"5,keyasint,omitempty"`
 }
 
 // Twin is a recipient as the other site knows them.
@@ -57,8 +59,6 @@ func (v *View) Overlap(notice fusion.ID, from fusion.Site) (Overlap, error) {
 type OverlapCounts struct {
 	// Above counts the people of this site's division whom only the parent lists. The totals here lack them.
 	Above int `json:"above,omitempty"`
-	// Twice counts the people whom a site below lists too. The totals have them twice.
-	Twice int `json:"twice,omitempty"`
 	// Below counts, for each site below, its people whom only this site lists. Its own tally lacks them.
 	Below []SiteCount `json:"below,omitempty"`
 }
@@ -82,30 +82,54 @@ func (r Recipient) MayLeave() bool {
 	return !isBusy && r.Answers == Answers{} && !slices.ContainsFunc([]Proof{r.Sent, r.Delivered, r.Confirmed}, hasOwn)
 }
 
-// HasLeft tells a row that no longer counts after a Leaving from one whose person was merged into another.
+// HasLeft tells a township's row whose person the county counts from one whose person was merged into another.
 func (r Recipient) HasLeft() bool { return r.Why == MergedAway && r.Sent.Means == BySite }
+
+// IsOnlySentThere reports whether another site's text is all that the person has had.
+func (r Recipient) IsOnlySentThere() bool {
+	return r.Sent.Means == BySite && !r.Reached() && r.Last(ByText).Outcome != AttemptSent
+}
 
 // OverlapCounts counts by what the parent and the children have told last.
 func (v *View) OverlapCounts(notice fusion.ID) (OverlapCounts, error) {
 	return kv.Ask(v.r, func(r kv.Source) (counts OverlapCounts) {
 		place, _ := kv.Get[SitePlace](r, PlaceKey())
-		heard := make(map[fusion.Site]int)
-		for _, x := range kv.List[Overlap](r, OverlapsKey(notice)) {
-			if heard[x.Site] = len(x.People); x.Site != place.Parent {
-				counts.Twice += len(x.People)
-			}
-		}
-		if RoutesOf(r).Fast.Has(place.Parent) { // otherwise this site has taken over
-			counts.Above = heard[place.Parent]
+		heard, _ := kv.Get[Overlap](r, OverlapsKey(notice).Site(place.Parent))
+		if RoutesOf(r).Fast.Has(place.Parent) && !heard.Stopped { // otherwise this site has taken over
+			counts.Above = len(heard.People)
 		}
 		kv.Each(r, TwinsToldKey(notice), nil, kv.Ascending, func(k kv.Key, told int) bool {
 			if s := k.LastSite(); s == place.Parent {
 				counts.Above = max(0, counts.Above-told)
-			} else if told > heard[s] {
-				counts.Below = append(counts.Below, SiteCount{s, told - heard[s]})
+			} else {
+				counts.Below = append(counts.Below, SiteCount{s, told})
 			}
 			return true
 		})
+		for i, x := range counts.Below {
+			p, _ := kv.Get[SiteProgress](r, SiteProgressKey(notice, x.Site))
+			counts.Below[i].People -= p.Theirs.Listed
+		}
+		counts.Below = slices.DeleteFunc(counts.Below, func(x SiteCount) bool { return x.People <= 0 })
 		return counts
 	})
+}
+
+// Gain is what a township's work adds to its county's counts of the same people. A thin link doesn't tell which of them
+// it has reached, so each step counts only as many as one of the two sites can prove.
+func (p SiteProgress) Gain() (t Tally) {
+	if p.Theirs.Listed == 0 {
+		return t
+	}
+	ours, theirs := p.Ours.Counts(), p.Theirs.Counts()
+	for i, n := range t.Counts() {
+		*n = max(*ours[i], *theirs[i])
+	}
+	if open := t.Listed - t.Confirmed; t.Confirmed > p.Ours.Confirmed {
+		t.ToCall, t.Overdue = min(t.ToCall, open), min(t.Overdue, open)
+	}
+	t.Unreachable = min(t.Unreachable, t.Listed-t.Delivered, t.Listed-t.Sent+t.Bounced)
+	t.Bounced, t.Withheld = min(t.Bounced, t.Unreachable), min(t.Withheld, t.Unreachable)
+	t.Add(p.Ours, -1)
+	return t
 }

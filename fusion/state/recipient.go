@@ -57,6 +57,10 @@ type Recipient struct {
 	StandIn StandIn `json:"stand_in,omitzero" cbor:"27,keyasint,omitzero"`
 
 	Renumbered Renumbering `json:"-" cbor:"28,keyasint,omitzero"`
+
+	// At a township, CountedAt is its county if that lists the person too. At a county, Township is where they live.
+	CountedAt fusion.Site `json:"-" cbor:"29,keyasint,omitempty"`
+	Township  fusion.Site `json:"-" cbor:"30,keyasint,omitempty"`
 }
 
 // Reached reports whether the notice has arrived at the person's page, telephone or radio.
@@ -245,6 +249,8 @@ type SiteTally struct {
 	Tally   `cbor:"5,keyasint"`
 	// Cause says why the notice has ended at a site below.
 	Cause NoticeEnd `json:"cause,omitempty" cbor:"6,keyasint,omitempty"`
+	// Twins counts a township's recipients whom its county lists too. Only the township's own counts include them.
+	Twins Tally `json:"twins,omitzero" cbor:"7,keyasint,omitzero"`
 }
 
 // PlaceTally counts the recipients in one division.

@@ -90,6 +90,10 @@ const (
 	FoundObstacle  FindingKind = "obstacle" // the person can't be reached; without a Reason: they can again
 	FoundAgreed    FindingKind = "agreed"   // a deputy's page confirms the request whose StandInID is in Attempt
 	FoundRelieved  FindingKind = "relieved" // the deputy isn't needed any more
+
+	FoundSentThere FindingKind = "sent_there" // the site in Via has texted the person; without Via: that has failed
+	FoundTwin      FindingKind = "twin"       // the county counts the person
+	FoundNoTwin    FindingKind = "no_twin"
 )
 
 // Check returns the refusal that the record would give for a batch with this finding.

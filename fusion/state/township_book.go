@@ -15,6 +15,7 @@ import (
 
 // A township that a join code has founded gets its part of the county's address book, and all later additions and
 // changes. The county keeps a digest of each entry that it has told. The township links each to one of its own people.
+// A person whom the township adds is offered to the county, which enters them, and tells them like any other.
 
 // BookEntry is a person of a county's address book. Its numbers are those of the county.
 type BookEntry struct {
@@ -134,7 +135,24 @@ func (v *View) BookLinks(county fusion.Site) ([]BookLink, error) {
 	return all[BookLink](v, BookLinksKey(county))
 }
 
-// BookGiven returns a number that changes whenever the county has told something.
+// ToldTo returns the people whom a township was told.
+func (v *View) ToldTo(township fusion.Site) (map[fusion.Number]bool, error) {
+	return kv.Ask(v.r, func(r kv.Source) map[fusion.Number]bool {
+		told := make(map[fusion.Number]bool)
+		for _, k := range kv.Keys(r, bookToldPrefix(township), kv.NoLimit) {
+			told[k.LastNumber()] = true
+		}
+		return told
+	})
+}
+
+// BookOffers lists, at a township, the people whom it has offered its county; site is the county then. At the county
+// it lists a township's offers that wait. Their numbers are the township's.
+func (v *View) BookOffers(site fusion.Site) ([]BookEntry, error) {
+	return all[BookEntry](v, BookOffersKey(site))
+}
+
+// BookGiven returns a number that changes whenever the county, or a township, has told something.
 func (v *View) BookGiven() (uint64, error) {
 	n, _, err := kv.Find[uint64](v.r, BookGivenKey())
 	return n, err
@@ -146,8 +164,13 @@ func BookLinksKey(county fusion.Site) kv.Key { return table.TownshipBook.Named("
 
 // BookToldKey has a BookFollower.Mark.
 func BookToldKey(township fusion.Site, unit fusion.Number) kv.Key {
-	return table.TownshipBook.Named("t").Site(township).Number(unit)
+	return bookToldPrefix(township).Number(unit)
 }
+
+func bookToldPrefix(township fusion.Site) kv.Key { return table.TownshipBook.Named("t").Site(township) }
+
+// BookOffersKey is followed by the township's number of a person, and has a BookEntry.
+func BookOffersKey(other fusion.Site) kv.Key { return table.TownshipBook.Named("o").Site(other) }
 
 // BookLinkOfKey has the key of the link to one of our people.
 func BookLinkOfKey(unit fusion.Number) kv.Key { return table.TownshipBook.Named("u").Number(unit) }

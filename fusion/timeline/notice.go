@@ -137,7 +137,7 @@ func (p *reading) addRecipients(n state.Notice, parent Item, withBelow bool, unc
 		first = 0
 	}
 	var outcomes []Item // adding one may scan the record, which can't be done within this scan
-	p.note(p.view.EachRecipient(n.ID, first, 0, func(r state.Recipient) bool {
+	p.note(p.view.EachWithAnswers(n.ID, first, 0, func(r state.Recipient) bool {
 		if !withBelow && r.Site != first {
 			return false
 		}
@@ -145,7 +145,7 @@ func (p *reading) addRecipients(n state.Notice, parent Item, withBelow bool, unc
 			return true
 		}
 		outcomes = append(outcomes, p.feedbackOf(r, parent, n.Title)...)
-		if what, _ := outcome(r); what != "" && (what != unreached || parent.Coverage != nil) {
+		if what, _ := outcome(r); what != "" && !r.HasLeft() && (what != unreached || parent.Coverage != nil) {
 			x := p.noticeReceipt(n, parent, r, author.Unit)
 			if p.has(x.At) {
 				outcomes = append(outcomes, x)

@@ -49,7 +49,7 @@ func (k *Keeper) Follow(e state.Event) {
 func (k *Keeper) Run(ctx context.Context) error {
 	var compared time.Time
 	var taken uint64
-	failed := false
+	var failed, reached bool
 	for now := range jobs.Every(ctx, lookEvery) {
 		if !k.Record.Leads() {
 			compared, taken = time.Time{}, 0
@@ -58,12 +58,15 @@ func (k *Keeper) Run(ctx context.Context) error {
 		var tellErr error
 		given, takeErr := state.Look(k.Record, (*state.View).BookGiven)
 		if takeErr == nil && (given != taken || (failed && given != 0)) {
-			taken, takeErr = given, Take(ctx, k.Record, k.Emergencies, 0)
+			taken = given
+			takeErr = cmp.Or(Take(ctx, k.Record, k.Emergencies, 0), enterOffers(ctx, k.Record, k.Emergencies))
 			k.changed.Store(true) // a correction may have come too late, and is then made again
 		}
-		if k.changed.Swap(false) || now.Sub(compared) > compareEvery || failed {
+		reaches, _ := state.Look(k.Record, reachesCounty) // tell reports an error
+		if k.changed.Swap(false) || now.Sub(compared) > compareEvery || failed || (reaches && !reached) {
 			compared, tellErr = now, k.tell(ctx)
 		}
+		reached = reaches
 		err := cmp.Or(tellErr, takeErr)
 		if err != nil && !failed && ctx.Err() == nil {
 			k.Log.WarnContext(ctx, "a township's address book lags behind the county's", "error", err)
@@ -82,7 +85,11 @@ func (k *Keeper) tell(ctx context.Context) error {
 	for _, x := range corrected {
 		err = cmp.Or(err, k.Record.Write(ctx, command.BookCorrect, fusion.ID{}, x))
 	}
-	return cmp.Or(err, lookErr)
+	added, addedErr := state.Look(k.Record, unoffered)
+	for people := range slices.Chunk(added, state.MaxBookChange) {
+		err = cmp.Or(err, k.Record.Write(ctx, command.BookOffer, fusion.ID{}, state.BookChange{People: people}))
+	}
+	return cmp.Or(err, lookErr, addedErr)
 }
 
 // corrections returns the telephone numbers that this township has changed, and not told its county.
@@ -122,10 +129,14 @@ func untold(v *state.View) (changes []state.BookChange, _ error) {
 		if !p.Enrolled() || p.Parent != site.Number || p.Code == "" {
 			continue
 		}
+		known, err := v.ToldTo(f.Site)
+		if err != nil {
+			return nil, err
+		}
 		var people []state.BookEntry
 		township, count := state.Township{Name: p.Name, Code: p.Code}, 0
 		for _, e := range book {
-			if !township.Has(e.Contact.Division, e.Org) {
+			if !township.Has(e.Contact.Division, e.Org) && !known[e.Contact.Unit] { // it must learn who has moved away
 				continue
 			}
 			if count++; count > state.MaxTownshipPeople {

@@ -44,7 +44,7 @@ func Take(ctx context.Context, r Record, emergencies emergency.Plan, after fusio
 		return err
 	}
 	changed := slices.DeleteFunc(t.links, func(l state.BookLink) bool { return l.Unit == 0 || !l.Waits() })
-	return cmp.Or(addErr, t.commitEach(ctx, changed, t.update))
+	return cmp.Or(addErr, commitEach(ctx, r, changed, t.update))
 }
 
 func (t *taker) readLinks() error {
@@ -76,7 +76,10 @@ func (t *taker) addPeople(ctx context.Context, emergencies emergency.Plan, after
 		return roster.NewFreeNumbers(v, emergencies, "unit")
 	})
 	book, err2 := state.Look(t.record, (*state.View).BookEntries)
-	if err := cmp.Or(err1, err2); err != nil {
+	offers, err3 := state.Look(t.record, func(v *state.View) ([]state.BookEntry, error) {
+		return v.BookOffers(fresh[0].County)
+	})
+	if err := cmp.Or(err1, err2, err3); err != nil {
 		return err
 	}
 	free.SkipTo(after)
@@ -84,7 +87,7 @@ func (t *taker) addPeople(ctx context.Context, emergencies emergency.Plan, after
 	for _, unit := range t.units {
 		isLinked[unit] = true
 	}
-	for _, e := range book {
+	for _, e := range slices.Concat(book, offers) { // an offered person may have been changed since
 		if c := e.Contact; !isLinked[c.Unit] && (len(c.Mobiles) > 0 || c.Division != "") { // a name alone proves nothing
 			unlinked[identity(e)] = e.Contact.Unit
 		}
@@ -95,11 +98,14 @@ func (t *taker) addPeople(ctx context.Context, emergencies emergency.Plan, after
 		}
 		delete(unlinked, identity(l.Given))
 	}
-	return t.commitEach(ctx, fresh, func(_ *state.View, l state.BookLink) ([]change, error) {
+	return commitEach(ctx, t.record, fresh, func(_ *state.View, l state.BookLink) ([]change, error) {
 		if l.Unit == 0 {
 			return nil, errNoNumber
 		}
 		l.Taken = state.BookEntry{Name: l.Given.Name, Org: l.Given.Org}
+		if _, isOffered := slices.BinarySearchFunc(offers, l.Unit, byUnit); isOffered {
+			l.Taken = l.Given // it is our own entry
+		}
 		link := change{command.BookTake, taking(l)}
 		if _, isEntered := slices.BinarySearchFunc(book, l.Unit, byUnit); isEntered {
 			return []change{link}, nil
@@ -155,15 +161,15 @@ func (t *taker) update(v *state.View, l state.BookLink) (changes []change, _ err
 	return append(changes, change{command.BookTake, taking(l)}), nil
 }
 
-// commitEach commits the links' changes in batches. The people of a refused batch are tried one by one, so that nobody
+// commitEach commits people's changes in batches. The people of a refused batch are tried one by one, so that nobody
 // holds up another.
-func (t *taker) commitEach(ctx context.Context, links []state.BookLink, changesOf changesOfLink) (err error) {
-	for some := range slices.Chunk(links, peopleInBatch) {
-		if t.commit(ctx, some, changesOf) == nil {
+func commitEach[P any](ctx context.Context, r Record, people []P, changesOf changesOf[P]) (err error) {
+	for some := range slices.Chunk(people, peopleInBatch) {
+		if commit(ctx, r, some, changesOf) == nil {
 			continue
 		}
 		for one := range slices.Chunk(some, 1) {
-			err = cmp.Or(t.commit(ctx, one, changesOf), err)
+			err = cmp.Or(commit(ctx, r, one, changesOf), err)
 		}
 		if fusion.FaultOf(err) == fusion.CutOff || ctx.Err() != nil {
 			break
@@ -172,12 +178,12 @@ func (t *taker) commitEach(ctx context.Context, links []state.BookLink, changesO
 	return err
 }
 
-type changesOfLink func(*state.View, state.BookLink) ([]change, error)
+type changesOf[P any] func(*state.View, P) ([]change, error)
 
-func (t *taker) commit(ctx context.Context, links []state.BookLink, changesOf changesOfLink) error {
-	all, err := state.Look(t.record, func(v *state.View) (all []change, _ error) {
-		for _, l := range links {
-			changes, err := changesOf(v, l)
+func commit[P any](ctx context.Context, r Record, people []P, changesOf changesOf[P]) error {
+	all, err := state.Look(r, func(v *state.View) (all []change, _ error) {
+		for _, p := range people {
+			changes, err := changesOf(v, p)
 			if err != nil {
 				return nil, err
 			}
@@ -187,10 +193,10 @@ func (t *taker) commit(ctx context.Context, links []state.BookLink, changesOf ch
 	})
 	batch := state.BatchChange{Commands: make([]command.Command, len(all))}
 	for i := 0; i < len(all) && err == nil; i++ {
-		batch.Commands[i], err = t.record.Command(all[i].command, fusion.ID{}, "system", all[i].payload)
+		batch.Commands[i], err = r.Command(all[i].command, fusion.ID{}, "system", all[i].payload)
 	}
 	if err != nil {
 		return err
 	}
-	return t.record.Write(ctx, command.Batch, fusion.ID{}, batch)
+	return r.Write(ctx, command.Batch, fusion.ID{}, batch)
 }

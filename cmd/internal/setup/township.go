@@ -123,7 +123,8 @@ func (t *township) enrol(ctx context.Context) (reply string, _ error) {
 
 // addPeople takes the first people as the server takes all later ones.
 func (t *township) addPeople(ctx context.Context) error {
-	for people := range slices.Chunk(t.plan.People, state.MaxBookChange) {
+	parts := slices.Collect(slices.Chunk(t.plan.People, state.MaxBookChange))
+	for _, people := range append(parts, nil) { // even without people, the township follows its county's book
 		err := t.dir.WriteAsOperator(ctx, command.BookGive, state.BookChange{Site: t.code.Site, People: people})
 		if err != nil {
 			return err

@@ -101,12 +101,7 @@ func (o *Desk) answer(to, text string) {
 func (o *Desk) askNext(unit fusion.Number, press incoming) {
 	o.outbox.Ask(o.inboxOf(unit), unit.String(), o.idOf(press), func(text string, left func(bool)) {
 		_, err := o.deps.Send(Text{To: press.from, Text: text, Level: fusion.Flash, Expires: time.Now().Add(queueTime),
-			Done: func(err error) { left(err == nil) },
-			Delivered: func(ok bool) {
-				if !ok {
-					left(false)
-				}
-			}})
+			Done: func(err error) { left(err == nil) }, Delivered: left})
 		if err != nil { // the next press asks again
 			o.deps.Log.Warn("a radio isn't asked for what it still has to confirm", "gateway", o.cfg.Name, "error", err)
 		}

@@ -38,6 +38,7 @@ const (
 	OverlapTold   Type = 180 // a warning's recipients whom a county and its township both have in their address books
 	BookChanged   Type = 181 // a county's new and changed entries of a township's people
 	BookCorrected Type = 182 // a person's telephone numbers, which their township has corrected
+	BookOffered   Type = 183 // people whom a township has added, for its county's address book
 
 	EvidenceReturned Type = 63 // a restored site's own recipients, from its parent
 	GroupReturned    Type = 64 // a restored site's part of a shared group

@@ -45,6 +45,12 @@ var opFieldsSince = map[string]uint32{
 	"op 180":       state.ClusterVersion,
 	"op 181":       state.ClusterVersion,
 	"op 182":       state.ClusterVersion,
+	"op 183":       state.ClusterVersion,
+	"op 61 2 7":    state.ClusterVersion,
+	"op 61 3 29":   state.ClusterVersion, // this and the next three are never sent: see forSitesAbove
+	"op 61 3 30":   state.ClusterVersion,
+	"op 63 2 29":   state.ClusterVersion,
+	"op 63 2 30":   state.ClusterVersion,
 	"op 176":       state.ClusterVersion,
 	"op 89 1 1 15": state.ClusterVersion, // never sent: see forOtherSites
 }

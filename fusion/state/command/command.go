@@ -268,6 +268,8 @@ const (
 	BookGive         Type = 963 // state.BookChange: at a new township, from its county
 	BookTake         Type = 964 // state.BookLink
 	BookCorrect      Type = 965 // state.BookCorrection
+	BookOffer        Type = 966 // state.BookChange: at a township, for its county
+	BookSettle       Type = 967 // state.BookChange: at a county, the offers that it has entered
 
 	StreamKeyAdd    Type = 865 // state.StreamKey
 	StreamKeyRevoke Type = 866 // state.IDKey

@@ -94,7 +94,7 @@ func (s *system) order(ctx context.Context) error {
 	err = errors.Join(err, s.Soon(ctx, "the radio is asked for what still waits", noticeWithin, func() (bool, error) {
 		return strings.Contains(s.textsToRadios(), "还有一条待确认"), nil
 	}))
-	harness.Sleep(ctx, replyTime)
+	harness.Sleep(ctx, 2*replyTime) // a quicker press confirms no question
 	s.kit.Say("STS", radioOf(radio), 1)
 	return errors.Join(err,
 		s.Soon(ctx, "a status code confirms the call list", noticeWithin, func() (bool, error) {

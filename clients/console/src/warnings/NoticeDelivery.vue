@@ -134,7 +134,6 @@ function open(who: UnreachedLine): void {
         {{ $t('warnings.unchecked', { names: uncheckedGateways.join('、') }) }}
       </b>
       <b v-if="tally.withheld" class="dim">{{ $t('warnings.withheld', { n: tally.withheld }) }}</b>
-      <b v-if="info?.overlap?.twice" class="dim">{{ $t('warnings.listed_twice', { n: info.overlap.twice }) }}</b>
       <b v-if="uncountedSites" class="warn">{{ $t('warnings.without_silent', { n: uncountedSites }) }}</b>
     </section>
     <WarnedAbove v-if="info?.overlap?.above" :count="info.overlap.above" :waiting="info.waiting_above ?? []" />

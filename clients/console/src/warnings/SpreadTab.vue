@@ -1,5 +1,7 @@
 <script setup lang="ts">
+import { computed } from 'vue'
 import DeliveryMark from '../delivery/DeliveryMark.vue'
+import { useSession } from '../session/store'
 import { stamp } from '../ui/time'
 import type { Notice, NoticeInfo } from '../wire/types'
 import { stateOfOutlet, stateOfSite } from './delivery'
@@ -9,7 +11,16 @@ import { failureOf, meansOf, word } from './words'
 
 /** Which sites have a notice, and how it left by announcements and outlets. */
 const props = defineProps<{ notice: Notice }>()
+const session = useSession()
 const { value: info, failed } = useReading<NoticeInfo>(() => `/notices/${props.notice.id}`)
+/** A township's row shows all its work, also for the people whom our own row counts. */
+const sites = computed(() => info.value?.sites?.map((s) => {
+  const { twins } = s
+  if (!twins || s.site === session.site?.number) return s
+  const { listed, delivered, confirmed, to_call: toCall, overdue } = twins
+  return { ...s, listed: s.listed + listed, delivered: s.delivered + delivered, confirmed: s.confirmed + confirmed,
+    to_call: s.to_call + toCall, overdue: s.overdue + overdue }
+}))
 const warnedFromHere = (site: number) => info.value?.overlap?.below?.find((x) => x.site === site)?.people
 </script>
 
@@ -28,7 +39,7 @@ const warnedFromHere = (site: number) => info.value?.overlap?.below?.find((x) =>
           <td>{{ s.name }}</td>
           <td colspan="4"><DeliveryMark :state="stateOfSite(s)" :reason="s.reason && word('unreached', s.reason)" /></td>
         </tr>
-        <tr v-for="s in info?.sites" :key="s.site">
+        <tr v-for="s in sites" :key="s.site">
           <td>{{ s.name }}</td><td>{{ stamp(s.came) }}</td>
           <td v-if="warnedFromHere(s.site)">
             {{ s.delivered }}/{{ s.listed }} <b>{{ $t('warnings.from_here', { n: warnedFromHere(s.site) }) }}</b>

@@ -32,8 +32,12 @@ export type State = keyof typeof states
 /** q: a search text. only: a further test, which the browser applies to the server's answer. */
 export interface Filter { state: State; division?: string; q?: string; only?: (r: Recipient) => boolean }
 
+const ANSWER_STATES: State[] = ['help', 'moved', 'at_post', 'away']
+
 export function matches(f: Filter, r: Recipient): boolean {
-  if (r.why === 'merged' || !states[f.state](r)) return false
+  // A row that doesn't count is shown only for what its person has told their township.
+  const isShown = r.why !== 'merged' || (!!r.answers && r.sent?.means === 'site' && ANSWER_STATES.includes(f.state))
+  if (!isShown || !states[f.state](r)) return false
   if (f.division && !contains(f.division, r.division)) return false
   if (f.only && !f.only(r)) return false
   return !f.q || r.name.includes(f.q) || !!r.duty?.includes(f.q) || String(r.unit) === f.q

@@ -37,7 +37,6 @@ const warningsZh = {
   above_state: {
     stuck: '{n} 人上级联系不上或已超时，请派人或打电话：', unreached: '{n} 人还没有送达回执：', unconfirmed: '{n} 人已送达，待确认：',
   },
-  listed_twice: '其中 {n} 人在乡镇也有终端或通知方式，计了两次；在任一处确认即可',
   unchecked: '短信网关 {names} 的答复无法核对：“已发出”的短信可能已被拒收，请电话核实',
   unreported: '{n} 人还没有送达回执，可能关机或没有信号：{names}。请电话核实或派人上门',
   overtaken: '另有同类预警仍在生效。在该预警范围内，不要再转告解除。若发布单位确认它也已结束，请手动解除它。', show_newer: '查看该预警',
@@ -121,7 +120,7 @@ const warningsZh = {
     busy: '占线', taken_over: '已转人工', dropped: '不再需要',
   },
   why: {
-    area: '在预警区域内', unknown: '位置不明，按在区域内处理', named: '指定接收人', earlier: '收到过上一条', merged: '已合并到另一条',
+    area: '在预警区域内', unknown: '位置不明，按在区域内处理', named: '指定接收人', earlier: '收到过上一条', merged: '在乡镇的回复，不另计人数',
     deputy: '作为替补',
   },
   text: { headline: '标题', description: '正文', instruction: '防御指南', short: '短信、北斗', spoken: '电话、广播' },
@@ -304,7 +303,6 @@ const warningsEn: typeof warningsZh = {
     stuck: '{n} out of its reach or overdue. Call them, or send somebody:', unreached: '{n} without a receipt:',
     unconfirmed: '{n} reached, but not confirmed:',
   },
-  listed_twice: 'Counted twice: {n}, whom their township can reach too. One confirmation counts at both sites',
   unchecked: 'The answers of the SMS gateway {names} are not checked. '
     + 'A sent text may have been refused: call to be sure',
   unreached: {
@@ -407,7 +405,8 @@ const warningsEn: typeof warningsZh = {
     no_answer: 'no answer', busy: 'busy', taken_over: 'taken over', dropped: 'no longer needed',
   },
   why: {
-    area: 'in the area', unknown: 'may be in the area', named: 'named', earlier: 'got the one before', merged: 'merged',
+    area: 'in the area', unknown: 'may be in the area', named: 'named', earlier: 'got the one before',
+    merged: 'answered at their township; not counted again',
     deputy: 'as a deputy',
   },
   text: {

@@ -1370,6 +1370,9 @@ export type FindingKind =
     | 'obstacle'
     | 'agreed'
     | 'relieved'
+    | 'sent_there'
+    | 'twin'
+    | 'no_twin'
 
 /** wire.FirstPage */
 export interface FirstPage {
@@ -2799,7 +2802,6 @@ export interface OverduePerson {
 /** state.OverlapCounts */
 export interface OverlapCounts {
   above?: number
-  twice?: number
   below?: SiteCount[]
 }
 
@@ -4356,6 +4358,7 @@ export interface SiteTally {
   bounced?: number
   withheld?: number
   cause?: NoticeEnd
+  twins?: Tally
 }
 
 /** wire.SiteTrust */

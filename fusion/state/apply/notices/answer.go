@@ -156,10 +156,10 @@ func answerKey(id fusion.ID, s fusion.Site, unit fusion.Number) kv.Key {
 }
 
 func (l *recipientList) indexAnswers(old, r state.Recipient) {
-	newlyMerged := r.Why == state.MergedAway && old.Why != state.MergedAway && !r.HasLeft()
-	if r.Answers != old.Answers || newlyMerged {
+	isMerged := r.Why == state.MergedAway && !r.HasLeft()
+	if r.Answers != old.Answers || (isMerged && old.Why != state.MergedAway) {
 		l.change.Save(answerKey(l.notice.ID, r.Site, r.Unit),
-			state.AnswerRow{Division: r.Division, Answers: r.Answers, Merged: r.Why == state.MergedAway})
+			state.AnswerRow{Division: r.Division, Answers: r.Answers, Merged: isMerged})
 	}
 }
 

@@ -149,7 +149,10 @@ func (l *recipientList) tryAnew(unit fusion.Number, dropDelivery bool) {
 	if by := r.Delivered.Means; dropDelivery && r.Read.At == 0 && (by == state.ByText || by == state.ByCall) {
 		r.Sent, r.Delivered = state.Proof{}, state.Proof{}
 	}
-	if len(r.Attempts) == 0 || r.Settled() || !l.change.Roomy() {
+	if dropDelivery && r.Sent.Means == state.BySite && r.Read.At == 0 { // the other site has texted the old number
+		r.Sent, r.Delivered = state.Proof{}, state.Proof{}
+	}
+	if (len(r.Attempts) == 0 && r.Sent == old.Sent) || r.Settled() || !l.change.Roomy() {
 		return
 	}
 	r.Renumbered = state.Renumbering{Round: old.Renumbered.Round + 1, Texts: r.Texts, Calls: r.Calls}

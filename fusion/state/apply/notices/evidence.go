@@ -130,6 +130,9 @@ func sendRecipients(c *apply.Change, n state.Notice, u state.Uplink, last uint64
 		x := evidenceOp{Notice: n.ID}
 		for _, r := range changed {
 			state.SetIf(&r.Answers, state.Answers{}, !readsAnswers)
+			if r.CountedAt == u.Site {
+				r.Why, r.Sent.Means, r.Unreachable = state.MergedAway, state.BySite, "" // as one that has left
+			}
 			if precedenceOfRow(r) == level {
 				x.Recipients = append(x.Recipients, forSitesAbove(r))
 			}
@@ -163,7 +166,8 @@ func takeEvidence(c *apply.Change, x evidenceOp, o *op.Op, _ uint64) error {
 	if !slices.Contains(state.SitesAbove(c, o.Origin), c.Self().Number) && !wasSentNotice(c, x.Notice, o.Origin) {
 		return fusion.E(fusion.NotAllowed, "not_below", "site %d isn't below this one", o.Origin)
 	}
-	if x.Moved != nil && !state.IsUpgraded(c) {
+	hasTwins := slices.ContainsFunc(x.Sites, func(t state.SiteTally) bool { return t.Twins != state.Tally{} })
+	if (x.Moved != nil || hasTwins) && !state.IsUpgraded(c) {
 		return state.ErrNeedsUpgrade
 	}
 	if len(x.Recipients) > state.MaxReported || len(x.Sites) > int(fusion.MaxSite) {
@@ -216,7 +220,7 @@ func takeEvidence(c *apply.Change, x evidenceOp, o *op.Op, _ uint64) error {
 
 // takeTally stores the tally of a site below, unless we have a newer one.
 func (l *recipientList) takeTally(t state.SiteTally) error {
-	if slices.ContainsFunc(t.Counts(), func(n *int) bool { return *n < 0 || *n > maxCount }) {
+	if slices.ContainsFunc(append(t.Counts(), t.Twins.Counts()...), func(n *int) bool { return *n < 0 || *n > maxCount }) {
 		return refuse.Bad("bad_evidence", "site %d has an impossible number of recipients", t.Site)
 	}
 	t.Tally = withoutObstacles(t.Tally) // unreachable people are counted here, from the recipients that arrive
@@ -297,6 +301,7 @@ func forSitesAbove(r state.Recipient) state.Recipient {
 	}
 	r.Calls -= r.Unplaced // calls that couldn't be placed don't count
 	r.Unreachable, r.Unplaced, r.StandIn, r.Renumbered = "", 0, state.StandIn{}, state.Renumbering{}
+	r.CountedAt, r.Township = 0, 0
 	return r
 }
 

@@ -88,6 +88,8 @@ func (l *recipientList) apply(r *state.Recipient, f state.Finding) bool {
 			return false
 		}
 		return r.Confirm(proof, answersOpenRequest)
+	case state.FoundSentThere, state.FoundTwin, state.FoundNoTwin:
+		return l.applyTwinFinding(r, f)
 	case state.FoundRelieved:
 		return state.SetIf(&r.StandIn.Open, false, r.StandIn.Open)
 	case state.FoundObstacle:

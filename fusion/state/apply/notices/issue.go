@@ -90,6 +90,9 @@ func endNotice(c *apply.Change, x state.NoticeEnding) error {
 	n.Ended, n.Cause = c.At(), x.Cause
 	closeNotice(c, n)
 	endCallsElsewhere(c, n)
+	if x.Cause == state.NoticeStopped {
+		tellStop(c, n)
+	}
 	if x.Cause == state.NoticeExpired && warnedAnybody(c, n) {
 		// "Warning expired: …", "Please keep watching for new warnings."
 		BeginNotice(c, state.Notice{ID: n.ID.Derive("expiry"), Kind: state.WarningExpired, Title: expiryTitle(c, n),

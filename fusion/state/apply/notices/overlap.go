@@ -1,6 +1,8 @@
 package notices
 
 import (
+	"slices"
+
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -29,16 +31,31 @@ func tellOverlap(c *apply.Change, x state.Overlap) error {
 	if err != nil {
 		return err
 	}
-	to, about := x.Site, "overlap "+n.ID.String()
-	if err := checkOverlap(c, x, to); err != nil {
+	if err := checkOverlap(c, x, x.Site); err != nil || !n.Open() {
 		return err
 	}
-	c.Save(state.TwinsToldKey(n.ID).Site(to), len(x.People))
-	o := op.Op{ID: c.OwnOpID(about, to), Type: op.OverlapTold, Precedence: uint8(fusion.Immediate),
-		Lifetime: overlapLifetime, Exercise: n.Exercise}
-	x.Site = 0
-	c.Send(ledger.Letter{Op: o, About: about, Fleeting: true}, x, []fusion.Site{to})
+	c.Save(state.TwinsToldKey(n.ID).Site(x.Site), len(x.People))
+	sendOverlap(c, n, state.Overlap{Notice: n.ID, People: x.People}, x.Site)
 	return nil
+}
+
+func sendOverlap(c *apply.Change, n state.Notice, x state.Overlap, to fusion.Site) {
+	about := "overlap " + n.ID.String()
+	o := op.Op{ID: c.OwnOpID(about, to), Type: op.OverlapTold, Precedence: uint8(fusion.Immediate), Exercise: n.Exercise}
+	if !x.Stopped { // a stop is never told anew
+		o.Lifetime = overlapLifetime
+	}
+	c.Send(ledger.Letter{Op: o, About: about, Fleeting: true, FastOnly: true}, x, []fusion.Site{to})
+}
+
+// tellStop makes the townships take over, since a stop counts only at its own site.
+func tellStop(c *apply.Change, n state.Notice) {
+	for _, k := range kv.Keys(c, state.TwinsToldKey(n.ID), kv.NoLimit) {
+		if to := k.LastSite(); to != c.Place().Parent {
+			c.Delete(k)
+			sendOverlap(c, n, state.Overlap{Notice: n.ID, Stopped: true}, to)
+		}
+	}
 }
 
 func takeOverlap(c *apply.Change, x state.Overlap, o *op.Op, _ uint64) error {
@@ -55,6 +72,7 @@ func takeOverlap(c *apply.Change, x state.Overlap, o *op.Op, _ uint64) error {
 	k := state.OverlapsKey(n.ID).Site(o.Origin)
 	if old, _ := kv.Get[state.Overlap](c, k); o.HLC > old.Version {
 		x.Site, x.Version = o.Origin, o.HLC
+		state.SetIf(&x.People, old.People, x.Stopped)
 		c.Save(k, x)
 		announceOverlap(c, n)
 	}
@@ -86,4 +104,36 @@ func announceOverlap(c *apply.Change, n state.Notice) {
 	p, _ := kv.Get[state.ListProgress](c, state.ProgressKey(n.ID))
 	totals := state.WithForeignMembers(c, n, p.Total)
 	c.Emit("notice_progress", n.ID.String(), state.NoticeProgress{Notice: n.ID, Tally: totals})
+}
+
+func listsTwins(x state.NoticeListing) bool {
+	return slices.ContainsFunc(x.Recipients, func(r state.Recipient) bool { return r.CountedAt != 0 || r.Township != 0 })
+}
+
+// countTwin adds one of our rows, multiplied by times, to the people whom we share with another site.
+func (l *recipientList) countTwin(r state.Recipient, times int) {
+	if r.CountedAt != 0 {
+		l.own.Twins.Add(r.Tally(), times)
+	}
+	if r.Township != 0 {
+		l.changeSite(r.Township, func(p *state.SiteProgress) { p.Ours.Add(r.Tally(), times) })
+	}
+}
+
+func (l *recipientList) applyTwinFinding(r *state.Recipient, f state.Finding) bool {
+	county := l.change.Place().Parent
+	switch {
+	case !state.IsUpgraded(l.change):
+		return false
+	case f.What == state.FoundTwin:
+		return state.SetIf(&r.CountedAt, county, r.CountedAt != county)
+	case f.What == state.FoundNoTwin:
+		return state.SetIf(&r.CountedAt, 0, r.CountedAt != 0)
+	case f.Via == "":
+		return state.SetIf(&r.Sent, state.Proof{}, r.IsOnlySentThere())
+	case r.Sent.At != 0:
+		return false
+	}
+	r.Sent, r.Unreachable = state.Proof{At: l.change.At(), Means: state.BySite, Via: f.Via}, ""
+	return true
 }

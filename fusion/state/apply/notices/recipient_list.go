@@ -58,6 +58,8 @@ func (l *recipientList) put(old, r state.Recipient) {
 		l.own.Add(old.Tally(), -1)
 		l.own.Add(r.Tally(), 1)
 		l.retally(own, l.own.Tally)
+		l.countTwin(old, -1)
+		l.countTwin(r, 1)
 		if old.Unit == 0 {
 			indexListed(l.change, l.notice, r.Unit)
 		}
@@ -166,7 +168,7 @@ func listRecipients(c *apply.Change, x state.NoticeListing) error {
 // add lists one of this site's people, or updates their duty if they are listed already.
 func (l *recipientList) add(x state.Recipient) error {
 	r := state.Recipient{Site: l.own.Site, Unit: x.Unit, Name: x.Name, Duty: x.Duty, Division: x.Division, Why: x.Why,
-		Part: x.Part, Listed: l.change.At()}
+		Part: x.Part, Listed: l.change.At(), CountedAt: x.CountedAt, Township: x.Township}
 	if err := checkRecipient(r); err != nil {
 		return err
 	}

@@ -17,7 +17,12 @@ func talliesForSitesAbove(c *apply.Change, n state.Notice, dest fusion.Site) []s
 	list := kv.List[state.SiteTally](c, state.ListKey(n.ID, state.SiteTallyTag))
 	readsCauses := !state.MayRun02(c, dest)
 	for i := range list {
-		list[i].Tally = withoutObstacles(list[i].Tally)
+		if list[i].Site == c.Self().Number && dest == c.Place().Parent {
+			list[i].Add(list[i].Twins, -1)
+		} else {
+			list[i].Twins = state.Tally{}
+		}
+		list[i].Tally, list[i].Twins = withoutObstacles(list[i].Tally), withoutObstacles(list[i].Twins)
 		if !readsCauses {
 			list[i].Cause = ""
 		}
@@ -42,6 +47,9 @@ func (l *recipientList) noteSiteProgress(old, t state.SiteTally) {
 	if t.Listed > old.Listed || t.Sent > old.Sent {
 		l.changeSite(t.Site, func(p *state.SiteProgress) { p.Moved = l.change.At() })
 	}
+	if t.Twins != old.Twins {
+		l.changeSite(t.Site, func(p *state.SiteProgress) { p.Theirs = t.Twins })
+	}
 }
 
 // recountRow updates two counts for a site below when one of its rows changes: the people whose names we have, and
@@ -62,6 +70,11 @@ func (l *recipientList) recountRow(s fusion.Site, old, current state.Tally) {
 func (l *recipientList) changeSite(s fusion.Site, change func(*state.SiteProgress)) {
 	k := state.SiteProgressKey(l.notice.ID, s)
 	p, _ := kv.Get[state.SiteProgress](l.change, k)
+	gain := p.Gain()
 	change(&p)
 	l.change.Save(k, p)
+	// The gain is part of our own tally, so the sites above count each person once by just adding up.
+	l.own.Add(gain, -1)
+	l.own.Add(p.Gain(), 1)
+	l.retally(gain, p.Gain())
 }

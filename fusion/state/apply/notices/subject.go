@@ -21,7 +21,7 @@ func Subject() apply.Subject {
 				Run: endNotice, Audit: "notice.end", Reserve: apply.UseWholeReserve, Class: apply.Holdable,
 			},
 			command.NoticeList: apply.OnCommand[state.NoticeListing]{
-				Run: listRecipients, Class: apply.FollowUp, Reserve: apply.UseWholeReserve,
+				Run: listRecipients, UsesNew: listsTwins, Class: apply.FollowUp, Reserve: apply.UseWholeReserve,
 			},
 			command.NoticeFind: apply.OnCommand[state.Findings]{
 				Run: noteFindings, Class: apply.Holdable, Reserve: apply.UseWholeReserve,

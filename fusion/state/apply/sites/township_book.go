@@ -20,9 +20,11 @@ const bookRef = "book"
 func TownshipBookSubject() apply.Subject {
 	return apply.Subject{
 		Commands: apply.Commands{
-			command.BookTell: apply.OnCommand[state.BookChange]{Run: tellBook, IsNew: true, Class: apply.Housekeeping},
-			command.BookGive: apply.OnCommand[state.BookChange]{Run: giveFirstBook, IsNew: true, Class: apply.Housekeeping},
-			command.BookTake: apply.OnCommand[state.BookLink]{Run: linkEntry, IsNew: true, Class: apply.Housekeeping},
+			command.BookTell:   apply.OnCommand[state.BookChange]{Run: tellBook, IsNew: true, Class: apply.Housekeeping},
+			command.BookGive:   apply.OnCommand[state.BookChange]{Run: giveFirstBook, IsNew: true, Class: apply.Housekeeping},
+			command.BookTake:   apply.OnCommand[state.BookLink]{Run: linkEntry, IsNew: true, Class: apply.Housekeeping},
+			command.BookOffer:  apply.OnCommand[state.BookChange]{Run: sendOffer, IsNew: true, Class: apply.Housekeeping},
+			command.BookSettle: apply.OnCommand[state.BookChange]{Run: settleOffer, IsNew: true, Class: apply.Housekeeping},
 			command.BookCorrect: apply.OnCommand[state.BookCorrection]{
 				Run: sendCorrection, IsNew: true, Class: apply.Housekeeping,
 			},
@@ -30,6 +32,7 @@ func TownshipBookSubject() apply.Subject {
 		Ops: apply.Ops{
 			op.BookChanged:   apply.OnOp[state.BookChange]{Thin: op.Later, FromSite: takeBook},
 			op.BookCorrected: apply.OnOp[state.BookCorrection]{Thin: op.Later, FromSite: takeCorrection},
+			op.BookOffered:   apply.OnOp[state.BookChange]{Thin: op.Later, FromSite: takeOffer},
 		},
 		Again: apply.Resenders{bookRef: bookAgain},
 		Hooks: func(on *apply.Hooks) {
@@ -63,13 +66,20 @@ func tellBook(c *apply.Change, x state.BookChange) error {
 		c.Save(state.BookToldKey(f.Site, e.Contact.Unit), f.Mark(e))
 	}
 	o := op.Op{ID: c.OwnOpID(bookRef, f.Site), Type: op.BookChanged, Precedence: uint8(fusion.Routine)}
-	c.Send(ledger.Letter{Op: o, About: bookRef + " " + o.ID.String(), Stays: true}, state.BookChange{People: x.People},
-		[]fusion.Site{f.Site})
+	sendPeople(c, o, x.People, f.Site)
 	return nil
 }
 
-// bookAgain has all entries told anew to a township that was restored.
+func sendPeople(c *apply.Change, o op.Op, people []state.BookEntry, to fusion.Site) {
+	letter := ledger.Letter{Op: o, About: bookRef + " " + o.ID.String(), Stays: true, FastOnly: true}
+	c.Send(letter, state.BookChange{People: people}, []fusion.Site{to})
+}
+
+// bookAgain has all entries told anew to a township that was restored, or all offers to a county.
 func bookAgain(c *apply.Change, dest fusion.Site, _ string) {
+	if dest == c.Place().Parent {
+		c.Delete(kv.Keys(c, state.BookOffersKey(dest), kv.NoLimit)...)
+	}
 	if k := state.BookFollowersKey().Site(dest); kv.Has(c, k) {
 		c.Save(k, state.BookFollower{Site: dest, Round: c.Cmd.HLC})
 	}
@@ -117,6 +127,46 @@ func linkEntry(c *apply.Change, x state.BookLink) error {
 	l.Unit, l.Taken = x.Unit, x.Taken
 	c.Save(k, l)
 	c.Save(state.BookLinkOfKey(l.Unit), []byte(k))
+	c.Delete(state.BookOffersKey(x.County).Number(l.Unit))
+	return nil
+}
+
+func sendOffer(c *apply.Change, x state.BookChange) error {
+	county := c.Place().Parent
+	if err := saveOffers(c, x, county); err != nil {
+		return err
+	}
+	sendPeople(c, op.Op{ID: c.OwnOpID(bookRef, county), Type: op.BookOffered, Precedence: uint8(fusion.Priority)},
+		x.People, county)
+	return nil
+}
+
+// takeOffer keeps the people for the leader, which finds them their numbers.
+func takeOffer(c *apply.Change, x state.BookChange, o *op.Op, _ uint64) error {
+	if !kv.Has(c, state.BookFollowersKey().Site(o.Origin)) || c.PeerOf(o.Origin).Parent != c.Self().Number {
+		return fusion.E(fusion.NotAllowed, "not_below", "site %d is no township that a join code has founded", o.Origin)
+	}
+	c.Save(state.BookGivenKey(), c.Cmd.HLC)
+	return saveOffers(c, x, o.Origin)
+}
+
+func saveOffers(c *apply.Change, x state.BookChange, other fusion.Site) error {
+	if err := checkBookChange(x); err != nil {
+		return err
+	}
+	if len(kv.Keys(c, state.BookOffersKey(other), state.MaxTownshipPeople))+len(x.People) > state.MaxTownshipPeople {
+		return refuse.Bad("too_many_people", "at most %d people of a township can wait", state.MaxTownshipPeople)
+	}
+	for _, e := range x.People {
+		c.Save(state.BookOffersKey(other).Number(e.Contact.Unit), e)
+	}
+	return nil
+}
+
+func settleOffer(c *apply.Change, x state.BookChange) error {
+	for _, e := range x.People {
+		c.Delete(state.BookOffersKey(x.Site).Number(e.Contact.Unit))
+	}
 	return nil
 }
 
@@ -132,7 +182,7 @@ func sendCorrection(c *apply.Change, x state.BookCorrection) error {
 	c.Save(k, l)
 	about := "correction " + x.Entry.String()
 	o := op.Op{ID: c.OwnOpID(about, county), Type: op.BookCorrected, Precedence: uint8(fusion.Priority)}
-	c.Send(ledger.Letter{Op: o, About: about, Stays: true, Fleeting: true}, x, []fusion.Site{county})
+	c.Send(ledger.Letter{Op: o, About: about, Stays: true, Fleeting: true, FastOnly: true}, x, []fusion.Site{county})
 	return nil
 }
 
@@ -161,6 +211,9 @@ func takeCorrection(c *apply.Change, x state.BookCorrection, o *op.Op, _ uint64)
 // endLink keeps nothing of a person, but that the county's entry mustn't bring them back.
 func endLink(c *apply.Change, unit fusion.Number) {
 	for _, same := range state.SamePerson(c, unit) {
+		if k := state.BookOffersKey(c.Place().Parent).Number(same); kv.Has(c, k) {
+			c.Delete(k)
+		}
 		if k, linked := kv.Get[[]byte](c, state.BookLinkOfKey(same)); linked {
 			l, _ := kv.Get[state.BookLink](c, kv.Key(k))
 			c.Save(kv.Key(k), state.BookLink{County: l.County, Entry: l.Entry, Ended: true})
