@@ -60,7 +60,7 @@ async function remove(): Promise<void> {
       {{ $te(`reason.${job.reason}`) ? $t(`reason.${job.reason}`) : job.reason }}
       <small v-if="job.reason === 'map_elsewhere' && job.bounds" class="dim">{{ boundsText(job.bounds) }}</small>
       <details v-else-if="job.detail" class="dim">
-        <summary>{{ $t('basemaps.detail') }}</summary>{{ job.detail }}
+        <summary>{{ $t('ui.technical_detail') }}</summary>{{ job.detail }}
       </details>
     </div>
     <progress v-else :value="job.done" :max="job.total" :aria-label="job.label.name"></progress>

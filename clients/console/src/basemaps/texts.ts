@@ -1,7 +1,6 @@
 // Texts of base maps, their uploads, and kept areas.
 export const zh = {
   basemaps: {
-    detail: '技术细节',
     title: '底图', add: '添加底图', add_file: '添加底图文件', add_folder: '添加瓦片文件夹',
     formats: 'PMTiles、MBTiles、瓦片文件夹或其 ZIP，最大 50 GB', upload: '上传（{size}）',
     source: '来源', role: '用途', datum: '坐标系', extent: '级别与范围', nodes: '各节点情况',
@@ -62,7 +61,6 @@ export const zh = {
 
 export const en: typeof zh = {
   basemaps: {
-    detail: 'Details',
     title: 'Base maps', add: 'Add a base map', add_file: 'Add a file', add_folder: 'Add a folder of tiles',
     formats: 'PMTiles, MBTiles, or tiles in a folder or ZIP; up to 50 GB',
     upload: 'Upload ({size})', source: 'Source', role: 'Role', datum: 'Datum', extent: 'Levels and area',

@@ -1,7 +1,8 @@
 <script setup lang="ts">
 import { computed, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { explainWhy } from '../gateways/why'
+import FaultCause from '../gateways/FaultCause.vue'
+import { faultName } from '../gateways/why'
 import { ask } from '../ui/ask'
 import EmptyPanel from '../ui/EmptyPanel.vue'
 import { attempt } from '../ui/fault'
@@ -17,7 +18,7 @@ import type { Row, Standing } from './rows'
 import { rowsOf, testPlaces } from './rows'
 import TestDialog from './TestDialog.vue'
 
-const { t, te } = useI18n()
+const { t } = useI18n()
 const { forms, stored, nodes, failure, loaded, load } = useEquipment()
 const rows = computed(() => rowsOf(stored.value, nodes.value))
 const choosing = ref(false)
@@ -29,10 +30,7 @@ function titleOf(r: Row): string {
   const form = formOf(r.form)
   return form ? say(form.title) : r.form
 }
-function wordOf(s: Standing): string {
-  if (!s.fault) return t(`equipment.${s.word}`)
-  return te(`gateways.fault.${s.fault}`) ? t(`gateways.fault.${s.fault}`) : s.fault
-}
+const wordOf = (s: Standing): string => (s.fault ? faultName(s.fault) : t(`equipment.${s.word}`))
 function add(form: EquipmentForm): void {
   choosing.value = false
   editing.value = { form }
@@ -80,7 +78,7 @@ async function remove(x: Equipment): Promise<void> {
               <div v-for="s in r.standings" :key="s.node" class="standing">
                 <span v-if="nodes.length > 1" class="dim">{{ s.node }}</span>
                 <span class="chip" :class="s.level">{{ wordOf(s) }}</span>
-                <span v-if="s.why" class="dim">{{ explainWhy(s.why) }}</span>
+                <FaultCause v-if="s.why" class="dim" :message="s.why" />
               </div>
             </td>
             <td class="row-actions">

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, ref, shallowRef } from 'vue'
-import { explainWhy } from '../gateways/why'
+import FaultCause from '../gateways/FaultCause.vue'
+import { whyOf } from '../gateways/why'
 import { useBusy } from '../ui/busy'
 import Modal from '../ui/Modal.vue'
 import { say } from '../ui/phrase'
@@ -27,7 +28,7 @@ const test = (transmit: boolean) => run(async () => {
   found.value = (await answer.json() as List<EquipmentFinding>).items ?? []
 })
 /** A device's fault comes in one language, as in the list. */
-const words = (p?: Phrase) => (p && p.zh === p.en ? explainWhy(p.en) : p && say(p))
+const isFault = (f: EquipmentFinding, p: Phrase) => p.zh === p.en && (!f.good || !!whyOf(p.en))
 </script>
 
 <template>
@@ -53,7 +54,11 @@ const words = (p?: Phrase) => (p && p.zh === p.en ? explainWhy(p.en) : p && say(
               {{ $t(f.good ? 'equipment.good' : 'equipment.bad') }}
             </span>
           </td>
-          <td>{{ say(f.name) }}</td><td>{{ words(f.value) }}</td><td class="dim">{{ words(f.advice) }}</td>
+          <td>{{ say(f.name) }}</td>
+          <td v-for="(p, column) in [f.value, f.advice]" :key="column" :class="{ dim: column > 0 }">
+            <FaultCause v-if="p && isFault(f, p)" :message="p.en" />
+            <template v-else-if="p">{{ say(p) }}</template>
+          </td>
         </tr>
       </tbody>
     </table>

@@ -8,8 +8,9 @@ import { marks } from '../ui/level'
 import { now, span, stamp } from '../ui/time'
 import type { GatewayChannel, GatewayState } from '../wire/types'
 import { bad, level } from './condition'
+import FaultCause from './FaultCause.vue'
 import StationTable from './StationTable.vue'
-import { adviceOf, explainWhy } from './why'
+import { adviceOf, faultName } from './why'
 
 /** The server puts this before the reason for which a message couldn't leave. */
 const SEND_ERROR_PREFIX = 'a message: '
@@ -31,14 +32,14 @@ const adviceKey = computed(() => {
 })
 /** The details that the gateway reports. A send error is left out if the fault above already shows it. */
 const facts = computed(() => g.value.facts.filter((f) => f.value !== SEND_ERROR_PREFIX + g.value.why)
-  .map(({ name, value }) => ({ name, value: name === 'can' ? verbsIn(value) : explainFact(value) })))
-const explainFact = (value: string) =>
-  (value.startsWith(SEND_ERROR_PREFIX) ? explainWhy(value.slice(SEND_ERROR_PREFIX.length)) : value)
+  .map(({ name, value }) => ({ name, value: name === 'can' ? verbsIn(value) : value })))
+const sendErrorIn = (value: string) =>
+  (value.startsWith(SEND_ERROR_PREFIX) ? value.slice(SEND_ERROR_PREFIX.length) : '')
 const verbsIn = (can: string) => can.split(' ').map((v) => (te(`radios.verb.${v}`) ? t(`radios.verb.${v}`) : v)).join(' · ')
 /** A long fact gets a row of its own, so that a telephone number isn't broken. */
 const wide = (value: string) => value.length > 16
 const stateText = computed(() => {
-  if (g.value.fault) return translate('fault', g.value.fault)
+  if (g.value.fault) return faultName(g.value.fault)
   if (level(g.value) === 'dim') return t(g.value.idle ? 'gateways.idle' : 'gateways.untried')
   return g.value.up ? t('gateways.up') : t('gateways.down')
 })
@@ -64,10 +65,10 @@ function idleText(c: GatewayChannel): string {
         {{ marks[severity] }} {{ stateText }}<template v-if="g.since">&nbsp;{{ span(now - g.since) }}</template>
       </b>
     </header>
-    <p v-if="g.fault" class="why">
-      <b>{{ translate('todo', adviceKey) }}</b>
-      <small v-if="g.why" :title="g.why">{{ explainWhy(g.why) }}</small>
-    </p>
+    <div v-if="g.fault" class="why">
+      <b v-if="$te(`gateways.todo.${adviceKey}`)">{{ $t(`gateways.todo.${adviceKey}`) }}</b>
+      <FaultCause v-if="g.why || !$te(`gateways.todo.${adviceKey}`)" :message="g.why || g.fault" />
+    </div>
     <p class="where">
       <span class="dim">{{ $t('gateways.port') }}</span> <b class="num">{{ g.port || '–' }}</b>
       <template v-if="multiNode || g.fault === 'node_gone'"> · {{ g.node }}</template>
@@ -96,7 +97,10 @@ function idleText(c: GatewayChannel): string {
     <dl v-if="facts.length">
       <template v-for="f in facts" :key="f.name">
         <dt :class="{ wide: wide(f.value) }">{{ translate('fact', f.name) }}</dt>
-        <dd :class="{ wide: wide(f.value) }">{{ f.value }}</dd>
+        <dd :class="{ wide: wide(f.value) }">
+          <FaultCause v-if="sendErrorIn(f.value)" :message="sendErrorIn(f.value)" />
+          <template v-else>{{ f.value }}</template>
+        </dd>
       </template>
     </dl>
     <p v-if="unusableCounts.length" class="dim" data-testid="gateway-bad">
@@ -113,7 +117,7 @@ header { display: flex; gap: .6rem; align-items: center; } .name { font-size: 1.
 .bars { display: inline-flex; gap: 2px; align-items: flex-end; height: 1.2rem; } .bars i { width: .28rem; background: var(--line); }
 .bars i.on { background: var(--text); }
 .why { background: var(--bad-bg); border-radius: .3rem; padding: .3rem .6rem; } .warn .why { background: var(--wait-bg); }
-.why small { display: block; color: var(--dim); } .where { font-size: .95rem; overflow-wrap: anywhere; }
+.why .cause { font-size: var(--type-small); color: var(--dim); } .where { font-size: .95rem; overflow-wrap: anywhere; }
 .channel { background: var(--well); border-radius: .4rem; padding: .35rem .6rem; display: grid; gap: .15rem; } .channel.heard { background: var(--talk-bg); }
 .channel.sends { background: var(--on); }
 dl { display: grid; grid-template-columns: auto 1fr auto 1fr; gap: .1rem .7rem; margin: 0; font-size: .95rem; } dt { color: var(--dim); }

@@ -2,6 +2,7 @@
 import { attempt } from '../ui/fault'
 import { stamp } from '../ui/time'
 import { useReload } from './reload'
+import { faultName } from './why'
 
 const { results, busy, reload } = useReload()
 const levels: Record<string, string> = { works: 'good', faulty: 'bad', untried: 'warn' }
@@ -24,7 +25,7 @@ const levels: Record<string, string> = { works: 'good', faulty: 'bad', untried: 
         <span v-else>{{ $t(r.changes || r.applied ? 'gateways.reload.done' : 'gateways.reload.same') }}</span>
         <span v-for="c in r.changes" :key="c.name" :class="levels[c.state ?? '']">
           {{ $t(`gateways.reload.change.${c.change}`, { name: c.name }) }}
-          <template v-if="c.fault">· {{ $t(`gateways.fault.${c.fault}`) }}</template>
+          <template v-if="c.fault">· {{ faultName(c.fault) }}</template>
           <template v-else-if="c.state">
             · {{ $t(c.state === 'works' ? 'gateways.up' : 'gateways.reload.untried') }}
           </template>

@@ -19,6 +19,13 @@ export const zh = {
   gateways: {
     title: '网关与设备',
     reload: reload.zh,
+    faulty: '故障',
+    failure: {
+      certificate: '加密连接没有建立，请核对对方的证书和加密设置', name: '查不到对方的域名，请核对地址和域名服务器',
+      port: '本机的端口打不开，可能已被其他程序占用', login: '身份验证没有通过，请核对账号和口令',
+      network: '网络不通，请检查线路和对方地址', broken: '连接中途断开，请检查线路和对方设备',
+      data: '数据无法识别，请核对设备型号和设置', other: '设备或其驱动程序报错，请把技术细节告知维护人员',
+    },
     none: '没有接入电台、北斗终端、卫星电话等设备。系统管理员可在“管理 → 接入设备”中添加。',
     untried: '未证实：启动后还没发送过', idle: '未在使用',
     up: '工作正常', down: '未工作', port: '接在', signal: '信号', bars: '信号 {n} 格，共 5 格',
@@ -147,6 +154,16 @@ export const en: typeof zh = {
   gateways: {
     title: 'Gateways and devices',
     reload: reload.en,
+    faulty: 'faulty',
+    failure: {
+      certificate: 'No encrypted connection was made. Check the certificate and the settings',
+      name: 'Its name isn’t found. Check the address and the name server',
+      port: 'Our port can’t be opened. Another program may have it', login: 'The log-in failed. Check the password',
+      network: 'The network doesn’t reach it. Check the line and the address',
+      broken: 'The connection broke. Check the line and the device',
+      data: 'The data can’t be read. Check the model and the settings',
+      other: 'The device or its driver reports an error. Give the details to a technician',
+    },
     none: 'No radio, Beidou terminal or satellite phone is set up. Add them under Admin → Devices.',
     untried: 'Untested: nothing sent since the start', idle: 'not in use',
     up: 'working', down: 'down', port: 'at', signal: 'signal', bars: 'signal {n} of 5',

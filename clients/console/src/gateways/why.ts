@@ -5,7 +5,7 @@ import { traitsOf } from '../wire/kinds'
 const known: [RegExp, string][] = [
   ...['codec', 'encryption', 'request', 'full', 'no_position', 'no_sound', 'failed']
     .map((cause): [RegExp, string] => [new RegExp(`^a call couldn't be taken: ${cause}$`), `missed_${cause}`]),
-  // An adapter joins its troubles with "; ". Such a list is shown as it is, so that none of them is lost.
+  // An adapter joins its troubles with "; ". Such a list counts as unknown, so that none of them is lost.
   ...['wrong_token', 'needs_tls', 'needs_upgrade']
     .map((cause): [RegExp, string] => [new RegExp(`^a connection from \\S+ was refused: ${cause}$`), `adapter_${cause}`]),
   [/^the adapter hasn't connected$/, 'adapter_absent'], [/^the program hasn't said hello yet$/, 'adapter_no_hello'],
@@ -68,7 +68,7 @@ const known: [RegExp, string][] = [
   [/^\S+ does not answer: /, 'peer_silent'],
 ]
 
-/** The translation key for a message. Unknown messages are shown as they are. */
+/** The translation key for a message, if it is a known one. */
 export const whyOf = (message: string): string | undefined => known.find(([pattern]) => pattern.test(message))?.[1]
 
 /** Advice by kind and fault, for cameras. */
@@ -91,11 +91,32 @@ const quoted = /^\S+ (?:refused: |answered: |answered (?=\d{3} )|refused the pac
 /** The other system's own words within a message, such as an operator's reason for a refusal. */
 export const peerWordsOf = (message = ''): string | undefined => quoted.exec(message)?.[1]
 
-/** A gateway's message in the page's language, if it is a known one. */
-export function explainWhy(message: string): string {
+/** The kinds of failure that an unknown message may tell of, with the keys under gateways.failure. */
+const failures: [RegExp, string][] = [
+  [/x509|certificate|\btls\b/i, 'certificate'], [/no such host|\blookup /i, 'name'],
+  [/address already in use|\bbind:/i, 'port'], [/password|unauthori[sz]ed|forbidden|authenticat/i, 'login'],
+  [/unreachable|no route|\bdial /i, 'network'], [/\bEOF\b|reset by peer|broken pipe|closed/i, 'broken'],
+  [/malformed|unexpected|invalid|unreadable/i, 'data'],
+]
+
+/** Readings such as "-110 dBm", and a device's own Chinese, need no translation. */
+const isEnglish = (message: string): boolean =>
+  (/\p{Script=Han}/u.test(message) ? /[a-z]{2}:? [a-z]{2}/i : /[a-z]{3}|EOF/).test(message)
+
+/** A gateway's message in the page's language. An unknown one gives its kind of failure, and stays as `detail`. */
+export function explainWhy(message: string): { text: string; detail?: string } {
   const { t } = i18n.global
   const words = peerWordsOf(message)
-  if (words) return t('gateways.why.peer_said', { words })
+  if (words) return { text: t('gateways.why.peer_said', { words }) }
   const key = whyOf(message)
-  return key ? t(`gateways.why.${key}`) : message
+  if (key) return { text: t(`gateways.why.${key}`) }
+  if (!isEnglish(message)) return { text: message }
+  const failure = failures.find(([pattern]) => pattern.test(message))?.[1] ?? 'other'
+  return { text: t(`gateways.failure.${failure}`), detail: message }
+}
+
+/** A fault's name. A newer server may report one that this page doesn't know. */
+export function faultName(fault = ''): string {
+  const { t, te } = i18n.global
+  return t(te(`gateways.fault.${fault}`) ? `gateways.fault.${fault}` : 'gateways.faulty')
 }

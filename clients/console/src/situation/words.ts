@@ -20,7 +20,9 @@ export function title(x: SituationItem): string {
     case 'site': return siteTitle(x) + (x.behind ? say('site_behind', { n: x.behind }) : '')
     case 'link': return say('link', { who: x.who, what: translatedOr(`sites.bearer.${x.what}`, x.what) })
     case 'node': return say('node', { who: x.who, state: translatedOr(`nodes.state.${x.state}`, x.state) })
-    case 'gateway': return say(x.state === 'down' ? 'gateway_down' : 'gateway', { who: x.who, what: translatedOr(`gateways.fault.${x.what}`, x.what) })
+    case 'gateway': return say(x.state === 'down' ? 'gateway_down' : 'gateway', {
+      who: x.who, what: x.what ? translatedOr(`gateways.fault.${x.what}`, t('gateways.faulty')) : '',
+    })
     case 'trouble': return say('trouble', { where: x.where, state: translatedOr(`degraded.${x.state}`, x.state) })
     case 'step': return say('step', { what: x.what, n: x.count, names: x.names?.join('、') })
     case 'warning': return x.what ?? ''

@@ -1,6 +1,7 @@
 // Texts that many pages share, and those of the settings and the keyboard shortcuts.
 export const zh = {
   ui: {
+    technical_detail: '技术细节',
     undo: '撤销', not_recorded: '没有记下“{what}”：{why}', leave_unrecorded: '还没有记下“{what}”。仍要退出登录吗？',
     ask: '请确认', close: '关闭', loading: '正在加载…', logout: '退出登录', cancel: '取消', remove: '移除',
     find: '输入名称或号码查找', nobody: '没有找到', search: '搜索', all: '全部', time: '时间', print: '打印',
@@ -45,6 +46,7 @@ export const zh = {
 
 export const en: typeof zh = {
   ui: {
+    technical_detail: 'Details',
     undo: 'Undo', not_recorded: '“{what}” was not recorded: {why}',
     leave_unrecorded: '“{what}” is not recorded yet. Log out anyway?',
     ask: 'Please confirm', close: 'Close', loading: 'Loading…', logout: 'Log out', cancel: 'Cancel', remove: 'Remove',

@@ -43,7 +43,7 @@ describe('the page of devices', () => {
     'without pull or callback, no delivery report and no reply arrives', 'sms.example does not answer: EOF',
     "the card's level is unknown: set bits", "our sound isn't taken: check the sound card and play",
   ])('says in Chinese: %s', (why) => {
-    expect(explainWhy(why)).not.toMatch(/[a-z]{3}/)
+    expect(explainWhy(why)).toEqual({ text: expect.not.stringMatching(/[a-z]{3}/) as string })
   })
 
   it('reads pairs as people type them', () => {

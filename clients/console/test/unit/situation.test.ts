@@ -136,7 +136,7 @@ it('describes items in plain words, with Beijing time', () => {
   expect(title({ kind: 'site', id: '3', state: 'lost', who: '白沙镇' })).toBe('白沙镇 失联')
   expect(title({ kind: 'node', id: 'b', state: 'unreachable', who: 'b' })).toBe('节点 b 联系不上')
   expect(title({ kind: 'trouble', id: 'b/x', state: 'on_battery', where: 'b' })).toBe('节点 b：市电中断，电池供电')
-  expect(title({ kind: 'gateway', id: 'g', state: 'faulty', who: '车载台', what: 'something new' })).toBe('网关 车载台：something new')
+  expect(title({ kind: 'gateway', id: 'g', state: 'faulty', who: '车载台', what: 'something new' })).toBe('网关 车载台：故障')
   expect([since(noon - 3600e3, noon), since(noon - 86400e3, noon)]).toEqual(['11:00 起', '08-11 12:00 起'])
 })
 
