@@ -3,6 +3,8 @@ package api_test
 import (
 	"archive/zip"
 	"bytes"
+	"crypto/ed25519"
+	"fmt"
 	"io"
 	"io/fs"
 	"strings"
@@ -16,6 +18,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/notify/evidence"
 	"github.com/guantong-net/guantong/fusion/people/identity"
+	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/warning"
@@ -57,6 +60,21 @@ func TestALedgerShowsNumbersAsTheAddressBookDoes(t *testing.T) {
 	s.Do(command.UserSet, state.UserChange{User: bob})
 	if reply := s.want(s.token("bob"), path, "200", "镇长"); strings.Contains(reply, "13912340001") {
 		t.Error("an auditor sees a telephone number")
+	}
+}
+
+func TestALedgerNamesTheSiteOfAnIssuerElsewhere(t *testing.T) {
+	h := apitest.New(t, apitest.Options{})
+	key := ed25519.NewKeyFromSeed(bytes.Repeat([]byte{9}, ed25519.SeedSize))
+	h.Do(command.PeerSet, state.Peer{Site: 9, Name: "松阳县", CA: []byte{1}, Key: key.Public().(ed25519.PublicKey)})
+	list := state.NoticeOp{Kind: state.CallList, ID: fusion.ID{8}, Title: "到岗", Text: "请到岗", Call: &state.CallRequest{}}
+	o := op.Op{ID: fusion.ID{7}, Origin: 9, Incarnation: 1 << 32, HLC: 5, At: 5, Type: op.NoticeSent, Version: 1,
+		By: "duty1", Audience: []op.Sequence{{Site: 1, Seq: 1}}, Payload: must[[]byte](t)(op.MarshalPayload(list))}
+	h.Do(command.RelayTake, state.RelayTaking{From: 9,
+		Letters: []state.RelayLetter{{Dest: 1, Data: must[[]byte](t)(op.Seal(&o, op.Key(key)))}}})
+	ledger := must[evidence.CallLedger](t)(login(t, h, "dora").CallLedger(t.Context(), list.ID))
+	if text := fmt.Sprint(ledger.Rows("summary")); !strings.Contains(text, "松阳县") || strings.Contains(text, "duty1") {
+		t.Error(text)
 	}
 }
 

@@ -3,6 +3,7 @@ package dutyroom
 import (
 	"cmp"
 	"io"
+	"strings"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/wire"
@@ -102,6 +103,16 @@ func (ls *Ledgers) readerFor(by *dispatch.Actor, chosen evidence.Selection) (led
 	})
 }
 
+// senderOf names the site from which a notice came, or returns "" if it was issued here.
+func senderOf(v *state.View, n state.Notice) (string, error) {
+	for _, s := range append([]fusion.Site{n.Watched}, n.Above...) {
+		if strings.HasSuffix(n.By, state.ForeignName("", s)) {
+			return v.SiteName(s)
+		}
+	}
+	return "", nil
+}
+
 // read takes everything from one view, so that the totals agree with the rows.
 func (x ledgerReader) read(id fusion.ID) (evidence.CallLedger, error) {
 	f := x.common
@@ -116,10 +127,11 @@ func (x ledgerReader) read(id fusion.ID) (evidence.CallLedger, error) {
 		for _, site := range silent {
 			f.Silent = append(f.Silent, evidence.SilentSite{SentSite: site.SentSite, Reason: site.Reason})
 		}
-		var stalledErr, peopleErr error
+		var stalledErr, peopleErr, senderErr error
+		f.FromSite, senderErr = senderOf(v, n.Notice)
 		f.Stalled, stalledErr = v.StalledSites(n.Notice, f.Now)
 		f.People, peopleErr = x.people(v, id)
-		return cmp.Or(err, stalledErr, peopleErr)
+		return cmp.Or(err, stalledErr, peopleErr, senderErr)
 	})
 	if err != nil {
 		return evidence.CallLedger{}, err

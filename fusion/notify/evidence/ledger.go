@@ -55,6 +55,8 @@ type Facts struct {
 	Silent  []SilentSite
 	Stalled []state.StalledSite
 	Outlets []state.NoticeOutlet
+	// FromSite names the other site that sent the notice, since the log-in of its issuer means nothing here.
+	FromSite string
 
 	Site      state.Site // this site
 	Selection Selection

@@ -18,7 +18,7 @@ func (f *Facts) summary() LedgerTable {
 		{"发布单位", n.Part(0).Text().Issuer},
 		{"发布时间", validity(n)},
 		{"内容", content(n)},
-		{"发布或收到", join(" ", dateTime(n.At), when(n.By != "system", f.UserName(n.By)))},
+		{"发布或收到", join(" ", dateTime(n.At), when(n.By != "system", cmp.Or(f.FromSite, f.UserName(n.By))))},
 		{"签发", n.Signoff.Chinese()},
 		{"来源", word(sources, n.Source)},
 		{"状态", join(" ", word(causes, n.Cause), dateTime(n.Ended))},
