@@ -29,7 +29,9 @@ func (s *contactRoutes) subject() subject {
 				summary: "The address book, with telephone numbers and duties. Dispatchers and administrators get " +
 					"all entries, others their own."},
 			{pattern: "GET /contacts/export", handler: download("text/csv", s.exportContacts), right: identity.Export,
-				summary: "The address book as a CSV file that can be imported again."},
+				query: "own",
+				summary: "The address book as a CSV file that can be imported again. `own=1` leaves out the units of " +
+					"other sites, such as their members of shared groups."},
 			{pattern: "GET /contacts/{n}", handler: answer(s.getContact),
 				summary: "One entry of the address book. It is empty if the unit has none."},
 			{pattern: "GET /contacts/{n}/telephones", handler: answer(s.listTelephones),
@@ -123,9 +125,19 @@ func (s *contactRoutes) exportContacts(w http.ResponseWriter, r *http.Request) e
 	if !actorOf(r).SeesContacts() {
 		return dispatch.Lacks(identity.TalkAnywhere)
 	}
+	q := query{r: r}
 	var rows [][]string
 	err := s.record.View(func(v *state.View) error {
+		site, err := v.Site()
+		if err != nil {
+			return err
+		}
 		units, err := v.Units()
+		if q.flag("own") {
+			units = slices.DeleteFunc(units, func(u state.Unit) bool {
+				return !u.Number.InBook() && u.Number.Site() != site.Number
+			})
+		}
 		for _, u := range units {
 			if err != nil {
 				return err

@@ -72,6 +72,16 @@ func TestTheAddressBookIsExportedByThoseWhoMayExportAndImportedAgain(t *testing.
 	}
 }
 
+func TestAnExportOfOwnPeopleLeavesOutOtherSites(t *testing.T) {
+	h := addressBookSite(t)
+	addTelephoneOfSite9(t, h)
+	_, all := fetch(t, h, "dora", "/contacts/export")
+	_, own := fetch(t, h, "dora", "/contacts/export?own=1")
+	if want := strings.Replace(all, "90821,县话机,人员,,,\n", "", 1); own != want || own == all {
+		t.Errorf("all:\n%s\nown:\n%s", all, own)
+	}
+}
+
 func TestWhoIsAwayIsToldWithTheTime(t *testing.T) {
 	h := addressBookSite(t)
 	h.Do(command.UnitsSeen, state.UnitsSeen{Units: []state.Seen{{Unit: aliceUnit, Via: "phone", At: 5000}}})
