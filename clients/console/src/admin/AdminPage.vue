@@ -56,7 +56,7 @@ const tabs = computed(() => [
 ])
 /** The security administrator gets only their own groups, so a count of groups would mislead. */
 const counts = computed(() => t(session.has('admin_objects') ? 'admin.counts' : 'admin.unit_count', {
-  u: record.everybody.filter((u) => !u.into).length, g: record.groups.size,
+  u: record.ownUnits.filter((u) => !u.into).length, g: record.groups.size,
 }))
 const shown = computed(() => (tabs.value.includes(tab.value) ? tab.value : tabs.value[0]))
 const kind = computed(() => kinds.find((k) => k.id === shown.value))

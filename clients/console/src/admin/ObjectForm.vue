@@ -69,7 +69,8 @@ const optionKey = (f: Field, v: string) => `${f.name === 'precedence' ? 'precede
           </select>
           <UnitField
             v-else-if="f.type === 'unit'" :model-value="draft[f.name] as number | undefined" :disabled="f.key && !isNew" :required="f.required"
-            :book="f.book" :placeholder="$t('ui.find')" :data-testid="`field-${f.name}`" @update:model-value="draft[f.name] = $event"
+            :book="f.book" :own="!f.book"
+            :placeholder="$t('ui.find')" :data-testid="`field-${f.name}`" @update:model-value="draft[f.name] = $event"
           />
           <select v-else-if="f.type === 'phones'" v-model="draft[f.name]" multiple size="5" :data-testid="`field-${f.name}`">
             <option v-for="n in telephoneChoices(f)" :key="n" :value="n">{{ record.nameOf(n) }} {{ n }}</option>

@@ -41,8 +41,10 @@ const searchText = ref('')
 /** The user whose phones are invited. */
 const inviting = ref('')
 const table = computed(() => record[props.kind.id] as unknown as Map<string | number, Row>)
+/** Other sites' units can't be edited here. */
+const objects = computed((): Row[] => (props.kind.id === 'units' ? record.ownUnits : [...table.value.values()]))
 /** The searchable text of each row: everything that the row shows, normalised by `folded`. */
-const texts = computed(() => [...table.value.values()].filter((r) => !('into' in r)).map(withContact)
+const texts = computed(() => objects.value.filter((r) => !('into' in r)).map(withContact)
   .sort((a, b) => String(keyOf(a)).localeCompare(String(keyOf(b)), 'zh', { numeric: true }))
   .map((row) => ({ row, text: folded([...props.kind.columns.map((c) => cellText(row, c)), ...Object.values(row)].join('|')) })))
 const rows = computed(() => {
@@ -146,8 +148,8 @@ async function remove(r: Row) {
       <span class="grow dim">{{ $t('admin.rows', { n: rows.length }) }}</span>
       <button class="primary" :data-testid="`${kind.id}-add`" @click="add"><Icon name="plus" /> {{ $t('ui.add') }}</button>
     </div>
-    <EmptyPanel v-if="!rows.length" :icon="table.size ? 'search' : 'box'">
-      {{ $t(table.size ? 'admin.no_match' : 'admin.none', { what: $t(`admin.one_${kind.id}`) }) }}
+    <EmptyPanel v-if="!rows.length" :icon="objects.length ? 'search' : 'box'">
+      {{ $t(objects.length ? 'admin.no_match' : 'admin.none', { what: $t(`admin.one_${kind.id}`) }) }}
     </EmptyPanel>
     <div class="scroll">
       <table v-if="rows.length">

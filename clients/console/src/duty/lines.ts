@@ -56,7 +56,9 @@ export function linesOf(h: Happenings): Line[] {
     ...(h.roll_calls ?? []).map((r) => line(r.order ? 'order' : 'roll_call', r.start, r.id, r.by, rollText(r, h), 'order')),
     ...(h.exercises ?? []).map((x) => line('exercise', x.at, `${x.id}${x.ended ? ' end' : ''}`, x.by,
       `${t(x.ended ? 'exercise.stop' : 'exercise.start')}：${x.name}`)),
-    ...(h.notices ?? []).map((x) => line(x.kind === 'call_list' ? x.kind : 'warning', x.at, x.id, x.by, noticeText(x))),
+    ...(h.notices ?? []).map((x) => ({
+      ...line(x.kind === 'call_list' ? x.kind : 'warning', x.at, x.id, x.by, noticeText(x)), by: record.issuerOf(x.by),
+    })),
     ...(h.overdue ?? []).map((x) => line('overdue', x.people[0].at, x.notice, 'system', overdueText(x))),
     ...(h.levels ?? []).map((x) => line('response', x.change.at, `${x.run} ${x.change.at} ${x.change.level}`,
       x.change.by, levelText(x))),

@@ -7,6 +7,7 @@ import { search } from '../record/find'
 import { labelOf } from '../record/label'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
+import HomeSite from '../sites/HomeSite.vue'
 import { useSites } from '../sites/store'
 import type { Num } from '../wire/types'
 import { picks } from '../ui/enter'
@@ -19,6 +20,8 @@ const props = defineProps<{
   calls?: boolean
   /** Also people who are only in the address book. */
   book?: boolean
+  /** Only this site's people. */
+  own?: boolean
   /** Numbers that aren't offered. */
   except?: Num[]
 }>()
@@ -30,7 +33,7 @@ const folders = useFolders()
 const text = ref('')
 watch(text, record.needNames)
 
-const units = computed(() => (props.book ? record.everybody : record.unitList))
+const units = computed(() => record.offeredUnits(props))
 const candidates = computed(() => [
   ...(props.kinds.includes('position') ? record.positionList.map((o) => ({ number: o.number, name: o.name, kind: 'position' })) : []),
   ...(props.kinds.includes('group') ? record.groupList.map((o) => ({ number: o.number, name: o.name, kind: 'group' })) : []),
@@ -68,7 +71,8 @@ const remove = (n: Num) => emit('update:modelValue', props.modelValue.filter((v)
   <div class="picker">
     <div class="row">
       <span v-for="n in modelValue" :key="n" class="chip on">
-        {{ record.nameOf(n) }} <button type="button" class="plain x" :aria-label="$t('ui.remove')" @click="remove(n)">✕</button>
+        {{ record.nameOf(n) }} <HomeSite v-if="record.units.has(n)" :number="n" />
+        <button type="button" class="plain x" :aria-label="$t('ui.remove')" @click="remove(n)">✕</button>
       </span>
       <input
         v-model="text" class="grow" :placeholder="$t('ui.find')" :aria-label="$t('ui.find')" data-testid="picker-input"
@@ -84,7 +88,7 @@ const remove = (n: Num) => emit('update:modelValue', props.modelValue.filter((v)
       <button v-for="o in found" :key="o.number" type="button" class="small" :title="record.units.get(o.number)?.org" @click="add(o.number)">
         <span v-if="kinds.length > 1 || o.kind === 'outside'" class="dim">{{ $t(`ui.kind_${o.kind}`) }}</span> {{ o.name }} <span
           class="num"
-        >{{ o.number }}</span>
+        >{{ o.number }}</span> <HomeSite v-if="o.kind === 'unit'" :number="o.number" />
       </button>
       <slot v-if="$slots.excepted && excepted.length" name="excepted" :names="excepted.map((o) => o.name).join('、')" />
       <p v-else-if="!found.length && text.trim()" class="dim">{{ $t('ui.nobody') }}</p>

@@ -19,9 +19,10 @@ import { officesOf, rowsOf } from './tree'
 const [people, record] = [usePeople(), useRecord()]
 watch(() => record.loaded, keepLoading(people.load, () => record.loaded), { immediate: true })
 const toggled = reactive(new Set<string>())
-const offices = computed(() => officesOf(people.people))
+const offices = computed(() => [...officesOf(people.bySite.own), ...officesOf(people.bySite.others)])
 /** An office that has nearly everybody, such as the county itself, is open at first. */
-const isOpen = (o: Office) => toggled.has(o.path) !== o.all.length > 0.8 * people.people.length
+const isMain = (o: Office) => o.all.length > 0.8 * people.bySite.own.length && !record.homeOf(o.all[0].number)
+const isOpen = (o: Office) => toggled.has(o.path) !== isMain(o)
 const toggle = (o: Office) => toggled.delete(o.path) || toggled.add(o.path)
 const rows = computed(() => rowsOf(offices.value, isOpen))
 function count(key: string, all: Person[]) {

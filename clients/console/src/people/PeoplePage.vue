@@ -24,13 +24,15 @@ const text = ref('')
 const branch = ref('')
 const onlineOnly = ref(false)
 const inviting = ref(false)
-const tree = computed(() => treeOf(people.people))
-const shown = computed(() => lookUp(people.people.filter((p) => within(p, branch.value)
+const tree = computed(() => [...treeOf(people.bySite.own), ...treeOf(people.bySite.others)])
+/** Other sites' people show only in their own branches, or in a search. */
+const listed = computed(() => people.bySite.own.concat(branch.value || text.value.trim() ? people.bySite.others : []))
+const shown = computed(() => lookUp(listed.value.filter((p) => within(p, branch.value)
   && (!onlineOnly.value || people.isOnline(p.number))), text.value, session.site?.number ?? 0))
 onMounted(() => attempt(async () => { await Promise.all([people.load(), people.loadAway()]) }))
 
 async function download(): Promise<void> {
-  const file = await send('GET', '/contacts/export', undefined, {}, 60000)
+  const file = await send('GET', '/contacts/export?own=1', undefined, {}, 60000)
   save(URL.createObjectURL(await file.blob()), 'contacts.csv')
 }
 </script>
@@ -38,7 +40,10 @@ async function download(): Promise<void> {
 <template>
   <div class="page book">
     <nav class="panel scroll tree" :aria-label="$t('people.org')">
-      <button class="plain" :class="{ on: !branch }" @click="branch = ''">{{ $t('people.all') }} <span class="num">{{ people.people.length }}</span></button>
+      <button class="plain" :class="{ on: !branch }" data-testid="org-all" @click="branch = ''">
+        {{ $t(people.bySite.others.length ? 'people.own_site' : 'people.all') }}
+        <span class="num">{{ people.bySite.own.length }}</span>
+      </button>
       <button
         v-for="b in tree" :key="b.path" class="plain" :class="{ on: branch === b.path }" :style="{ paddingLeft: `${0.75 + b.depth}rem` }" :title="b.path"
         :data-testid="`org-${b.path}`" @click="branch = b.path"

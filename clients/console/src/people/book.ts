@@ -33,6 +33,21 @@ export function lookUp(people: readonly Person[], text: string, site: number): P
   return [...found]
 }
 
+/**
+ * Parts our own people from those of other sites, who are often the same ones again. These go into a branch for
+ * their site, below the one named `top`.
+ */
+export function partBySite(people: readonly Person[], homeOf: (n: Num) => string, top: string) {
+  const [own, others]: Person[][] = [[], []]
+  for (const p of people) {
+    const home = homeOf(p.number)
+    // A plain copy would work out everybody's initials, which is slow.
+    if (!home) own.push(p)
+    else others.push(Object.assign(Object.create(p) as Person, { org: `${top}/${home}` }))
+  }
+  return { own, others }
+}
+
 /** A part of an organisation, with the number of people in it and below it. */
 export interface Branch { path: string; name: string; depth: number; count: number }
 

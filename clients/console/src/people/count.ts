@@ -1,7 +1,7 @@
 import { i18n } from '../i18n'
+import { isAwayFrom } from '../record/find'
 import { useLink } from '../session/link'
 import { useSession } from '../session/store'
-import { isAwayFrom } from '../sites/person'
 import type { Num } from '../wire/types'
 
 /** Says how many of some people are online. Those at other sites are counted apart, since only their site knows. */

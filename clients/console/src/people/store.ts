@@ -1,5 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, shallowReactive, toRaw } from 'vue'
+import { i18n } from '../i18n'
 import { useSiteNumbers } from '../links/numbers'
 import { keyOf } from '../radios/number'
 import { useRecord } from '../record/store'
@@ -9,7 +10,7 @@ import { gather } from '../ui/gather'
 import { all, get } from '../wire/http'
 import type { Contact, Num, Presence, Unit } from '../wire/types'
 import type { Person } from './book'
-import { personOf } from './book'
+import { partBySite, personOf } from './book'
 
 const PARTNER_ORG = '协同单位'
 
@@ -85,6 +86,7 @@ export const usePeople = defineStore('people', () => {
     const contactOf = (n: Num) => (book?.get(n)?.mobiles.length ? book.get(n) : below.get(n) ?? book?.get(n))
     return record.everybody.filter((u) => !u.revoked && u.kind !== 'gateway').map((u) => person(u, contactOf(u.number)))
   })
+  const bySite = computed(() => partBySite(people.value, record.homeOf, i18n.global.t('people.other_sites')))
   const byNumber = computed(() => new Map(people.value.map((p) => [p.number, p])))
   /**
    * The organisation of somebody who is on the map, or nothing if the unit isn't a person. A partner's device counts,
@@ -116,6 +118,6 @@ export const usePeople = defineStore('people', () => {
   })
   return {
     contacts, people, byNumber, online, membersOf, load, loadOne, loadAway, presence, waysOf, isOnline, rings, onMobile,
-    byMobile, byRadio, orgOnMap, mobilesOf,
+    byMobile, byRadio, orgOnMap, mobilesOf, bySite,
   }
 })

@@ -20,6 +20,10 @@ export const isDutyRoom = (n: Num): boolean => n > 0 && n < 20_000_000 && n % 10
 /** The site that owns a number or an undialled ID. */
 export const siteOf = (n: Num): number => Math.floor(undialled(n) ? (n - UNDIALLED_BASE) / 1_000_000 : n / 10000)
 
+/** Whether a person belongs to another site than `here`. A number that is only in the address book names none. */
+export const isAwayFrom = (here: number | undefined, unit: Num): boolean =>
+  !!here && !!siteOf(unit) && siteOf(unit) !== here && !inBook(unit)
+
 /** Text for comparison: ignores white space, full-width forms and capitals. */
 export function folded(text: string): string {
   // Most of a site's thousands of names have only Chinese characters, digits and small letters, and need no

@@ -11,7 +11,7 @@ import { useSession } from '../session/store'
 import { useLink } from '../session/link'
 import { overtakingAlerts } from './behind'
 import { DirectoryChanges } from './directory'
-import { fullNumber, inBook, isDutyRoom, siteOf } from './find'
+import { fullNumber, inBook, isAwayFrom, isDutyRoom, siteOf } from './find'
 import { STANDS_MS, askInbox, isTakenAtDesk, waitingMessages, waitsForReader } from './inbox'
 import { labelOf } from './label'
 import { LOAD_AGAIN_MS, failures as runJobs, mayPass as isTransient, type Failure, type Job } from './jobs'
@@ -345,9 +345,22 @@ export const useRecord = defineStore('record', () => {
     const s = useSession()
     return s.has('talk_anywhere') || s.has('admit_call') || s.has('replay_all') ? [...rollcalls.values()] : []
   })
-  const everybody = computed(() => [...units.values()].sort((a, b) => a.number - b.number))
+  const sortedUnits = computed(() => [...units.values()].sort((a, b) => a.number - b.number))
+  /** The units that this site keeps. A township's members of shared groups are often the same people again. */
+  const ownUnits = computed(() => {
+    const here = useSession().site?.number
+    return sortedUnits.value.filter((u) => !isAwayFrom(here, u.number))
+  })
+  /** This site's units, and then those of other sites. */
+  const everybody = computed(() => {
+    const here = useSession().site?.number
+    return ownUnits.value.concat(sortedUnits.value.filter((u) => isAwayFrom(here, u.number)))
+  })
   /** Units that can be called. The address book has more people. */
   const unitList = computed(() => everybody.value.filter((u) => !inBook(u.number)))
+  /** The units that a field offers: also those only in the address `book`, or only this site's `own`. */
+  const offeredUnits = ({ book, own }: { book?: boolean; own?: boolean }): Unit[] =>
+    (own ? ownUnits : everybody).value.filter((u) => book || !inBook(u.number))
   const positionList = computed(() => [...positions.values()].sort((a, b) => a.number - b.number))
 
   /** The names of other sites. The store of sites fills it. */
@@ -371,9 +384,14 @@ export const useRecord = defineStore('record', () => {
     const local = /^phone\.(\d+)$/.exec(user)?.[1]
     return farNames.get(`${user}@${site}`) ?? ((local && units.get(fullNumber(local, site) ?? 0)?.name) || user)
   }
-  function farPersonOf(user: string, site: number): string {
+  function siteNameOf(site: number): string {
     const own = useSession().site
-    const name = site === own?.number ? own.name : siteNames.get(site) ?? `#${site}`
+    return site === own?.number ? own.name : siteNames.get(site) ?? `#${site}`
+  }
+  /** The name of a number's site, or '' if the number is ours. */
+  const homeOf = (n: Num): string => (isAwayFrom(useSession().site?.number, n) ? siteNameOf(siteOf(n)) : '')
+  function farPersonOf(user: string, site: number): string {
+    const name = siteNameOf(site)
     return user === 'system' ? name : i18n.global.t('alerts.person_of', { person: userAt(site, user), site: name })
   }
   /** A user's full name, with their site if that is another one. A field terminal acts as "@" and its number. */
@@ -382,6 +400,11 @@ export const useRecord = defineStore('record', () => {
     if (far && !units.has(Number(far[2]))) return farPersonOf(far[1], Number(far[2])) // a unit's number names no site
     if (user === 'system') return i18n.global.t('warnings.system')
     return labelOf(units.get(user.startsWith('@') ? Number(user.slice(1)) : people.get(user) ?? 0)) ?? user
+  }
+  /** Names a notice's issuer. Another site's log-in means nothing here, so without a name the site stands alone. */
+  function issuerOf(by: string): string {
+    const [, user, site] = /^(.*)@(\d{1,4})$/.exec(by) ?? []
+    return site && userAt(Number(site), user) === user ? siteNameOf(Number(site)) : personOf(by)
   }
   /** The entry into which a unit was merged, or the number itself. */
   function currentNumber(n: Num): Num {
@@ -397,8 +420,8 @@ export const useRecord = defineStore('record', () => {
     groups, units, users, extensions, positions, members, patches, alerts, messages, receipts, bursts, calls, rollcalls, conferences, attendees, minutes,
     contents, carriages, overlays, requests, shared, loaded, emptyings, failed, behind, groupList, watched, currentNumber, isGone,
     everybody, unitList, positionList, connect, after, watch, clear, load, personOf, people, fixes, layers, lost, loadBursts,
-    loadMembers, needMembers, needNames, unnamed, userAt, learnNames,
-    loadMessages, loadOwnMessages, loadReceipts, nameOf, naming, patchOf,
+    loadMembers, needMembers, needNames, unnamed, userAt, learnNames, ownUnits, homeOf, issuerOf,
+    loadMessages, loadOwnMessages, loadReceipts, nameOf, naming, patchOf, offeredUnits,
   }
 })
 

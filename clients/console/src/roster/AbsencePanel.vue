@@ -45,12 +45,14 @@ const moment = (ms: number) => toField(ms).slice(5).replace('T', ' ')
     </div>
     <Modal v-if="form" :title="$t('roster.absence')" @close="form = undefined">
       <form id="absence" class="form" @submit.prevent="add">
-        <label class="field"><span>{{ $t('roster.who') }}</span><UnitField v-model="form.unit" book required /></label>
+        <label class="field">
+          <span>{{ $t('roster.who') }}</span><UnitField v-model="form.unit" book own required />
+        </label>
         <label class="field"><span>{{ $t('roster.from') }}</span><DateField v-model="form.from" required /></label>
         <label class="field"><span>{{ $t('roster.to') }}</span><DateField v-model="form.to" required /></label>
         <label class="field">
           <span>{{ $t('roster.stand_in') }}</span>
-          <UnitField v-model="form.stand_in" book :placeholder="$t('roster.stand_in_hint')" />
+          <UnitField v-model="form.stand_in" book own :placeholder="$t('roster.stand_in_hint')" />
         </label>
       </form>
       <template #actions><button class="primary" form="absence" :disabled="busy">{{ $t('ui.save') }}</button></template>

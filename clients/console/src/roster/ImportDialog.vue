@@ -79,7 +79,9 @@ const apply = () => run(async () => {
         <button v-for="n in d.candidates" :key="n" class="small" @click="chosen[keyOf(d)] = n">
           {{ record.nameOf(n) }} {{ record.units.get(n)?.org }} {{ n }}
         </button>
-        <UnitField v-if="d.roster" v-model="chosen[keyOf(d)]" book :placeholder="$t('ui.find')" :aria-label="d.text" />
+        <UnitField
+          v-if="d.roster" v-model="chosen[keyOf(d)]" book own :placeholder="$t('ui.find')" :aria-label="d.text"
+        />
       </div>
       <details v-for="(r, i) in preview?.rosters" :key="r.name" :open="!i">
         <summary>{{ $t('roster.shifts', { name: r.name, n: r.shifts.length }) }}</summary>

@@ -45,7 +45,7 @@ async function dropPost(post: string): Promise<void> {
       </label>
       <label class="field"><span>{{ $t('roster.from') }}</span><DateField v-model="form.from" required /></label>
       <label class="field"><span>{{ $t('roster.to') }}</span><DateField v-model="form.to" required /></label>
-      <NumberPicker v-model="form.units" :kinds="['unit']" book />
+      <NumberPicker v-model="form.units" :kinds="['unit']" book own />
     </form>
     <template #actions>
       <template v-if="shift">

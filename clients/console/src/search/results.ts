@@ -37,7 +37,8 @@ const matches = (name: string, text: string) =>
   folded(name).includes(folded(text)) || initials(name).startsWith(folded(text))
 
 export function findPeople(text: string): Result[] {
-  return lookUp(usePeople().people, text, useSession().site?.number ?? 0).slice(0, MAX_OF_KIND).map((p) => ({
+  const { own, others } = usePeople().bySite
+  return lookUp([...own, ...others], text, useSession().site?.number ?? 0).slice(0, MAX_OF_KIND).map((p) => ({
     icon: 'person', name: p.name, note: [p.org.split('/').at(-1), p.duty, p.mobiles[0]].filter(Boolean).join(' · '),
     choose() {
       const fix = useRecord().fixes.get(p.number)

@@ -1,5 +1,5 @@
 import { i18n } from '../i18n'
-import { inBook, siteOf } from '../record/find'
+import { isAwayFrom, siteOf } from '../record/find'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import type { Num } from '../wire/types'
@@ -7,11 +7,6 @@ import { useSites } from './store'
 
 /** Whether a person belongs to another site. The number of somebody only in the address book names none. */
 export function isElsewhere(unit: Num): boolean { return isAwayFrom(useSession().site?.number, unit) }
-
-/** Like isElsewhere, for long lists. */
-export function isAwayFrom(here: number | undefined, unit: Num): boolean {
-  return !!here && !!siteOf(unit) && siteOf(unit) !== here && !inBook(unit)
-}
 
 /** A person's name, with their site unless it is ours. Names such as 值班员 (duty officer) recur at every site. */
 export function nameWithSite(unit: Num, name = ''): string {

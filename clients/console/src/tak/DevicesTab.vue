@@ -69,7 +69,7 @@ async function revoke(d: TAKDeviceInfo): Promise<void> {
         </select>
       </label>
       <label v-if="form.owner === 'person'" class="field">
-        <span>{{ $t('tak.who') }}</span><UnitField v-model="form.unit" required data-testid="tak-unit" />
+        <span>{{ $t('tak.who') }}</span><UnitField v-model="form.unit" own required data-testid="tak-unit" />
       </label>
       <label class="field">
         <span>{{ $t('tak.name') }}</span>

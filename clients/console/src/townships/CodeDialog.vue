@@ -62,7 +62,7 @@ async function copy(text: string): Promise<void> {
           <input v-model="form.code" required maxlength="20" inputmode="numeric" data-testid="township-division" />
         </label>
         <label class="field">
-          <span>{{ $t('townships.duty_number') }}</span>
+          <span>{{ $t(replaces ? 'townships.duty_number_again' : 'townships.duty_number') }}</span>
           <input v-model="form.duty_number" type="tel" maxlength="20" data-testid="township-duty" />
         </label>
         <label v-if="!replaces" class="field">
@@ -73,7 +73,9 @@ async function copy(text: string): Promise<void> {
         <label class="inline"><input v-model="form.file" type="checkbox" data-testid="township-stick" /> {{ $t('townships.by_stick') }}</label>
       </template>
       <p v-else>{{ $t('townships.node_hint') }}</p>
-      <button class="primary" :disabled="busy" data-testid="code-make">{{ $t('townships.make') }}</button>
+      <button :class="replaces ? 'danger' : 'primary'" :disabled="busy" data-testid="code-make">
+        {{ $t(replaces ? 'townships.replace_make' : 'townships.make') }}
+      </button>
     </form>
   </Modal>
 </template>

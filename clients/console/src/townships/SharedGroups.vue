@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { onMounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { useSites } from '../sites/store'
 import { ask } from '../ui/ask'
 import { attempt } from '../ui/fault'
 import { all, del, put } from '../wire/http'
@@ -18,7 +19,8 @@ const isShared = (s: Sharing): boolean => (site ? followsTree(s) || !!s.named?.i
 async function change(s: Sharing, box: HTMLInputElement): Promise<void> {
   const path = `/sharings/${s.group}/${site ? `sites/${site}` : 'below'}`
   const shares = box.checked
-  if (shares || await ask(t('townships.unshare_sure', { name: s.name }), t('townships.unshare'), true)) {
+  const sites = site ? useSites().nameOf(site) : t('townships.all_below')
+  if (shares || await ask(t('townships.unshare_sure', { name: s.name, sites }), t('townships.unshare'), true)) {
     await attempt(() => (shares ? put(path, undefined) : del(path)))
   }
   await load()

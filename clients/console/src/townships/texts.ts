@@ -21,10 +21,12 @@ export const zh = {
     share_one: '与该站共享的通话组', with_all: '已整体共享给下级', no_groups: '本站还没有通话组',
     provision: { release: '版本', backup: '备份', spare_link: '备用链路', sos_taker: '接警人' },
     lacks: { release: '版本较旧', backup: '没有异盘备份', spare_link: '没有可用的备用链路', sos_taker: '现在无人能接警' },
-    replace: '更换服务器', unshare: '停止共享',
+    replace: '更换服务器', replace_make: '停用旧服务器，生成接入码', unshare: '停止共享',
     replace_hint: '有备份的，请改从备份恢复。生成接入码后，{name}的旧服务器即不能再接入。'
       + '新服务器沿用站点编号，得到县里的通讯录和共享的通话组；账号、手机、组成员和设备须重新设置。',
-    unshare_sure: '停止共享“{name}”？那里的人将立即离开这个组，收不到它的讲话和撤离令。30 天内恢复共享，成员会自动回来。',
+    unshare_sure: '停止向{sites}共享“{name}”？那里的人将立即离开这个组，收不到它的讲话和撤离令。'
+      + '30 天内恢复共享，成员会自动回来。',
+    all_below: '所有下级站点', duty_number_again: '值班电话（不沿用，请重新填写）',
     has: '有', unknown: '不明', untold: '未上报',
     first: {
       link: '新服务器？用接入码加入', title: '用接入码加入', back: '返回登录',
@@ -82,11 +84,12 @@ export const en: typeof zh = {
       release: 'Older release', backup: 'No backup on another disk', spare_link: 'No working spare link',
       sos_taker: 'Nobody there could take an SOS now',
     },
-    replace: 'Replace its server', unshare: 'Stop sharing',
+    replace: 'Replace its server', replace_make: 'Shut the old one out, and make the code', unshare: 'Stop sharing',
     replace_hint: 'If there is a backup, restore that instead. Making the code shuts the old server of {name} out. '
       + 'The new one gets its number, its people and the shared groups, but no accounts, phones, members or devices.',
-    unshare_sure: 'Stop sharing “{name}”? The people there leave the group at once, and miss its speech and orders. '
-      + 'They return if you share it again within 30 days.',
+    unshare_sure: 'Stop sharing “{name}” with {sites}? The people there leave the group at once, '
+      + 'and miss its speech and orders. They return if you share it again within 30 days.',
+    all_below: 'all sites below', duty_number_again: 'Duty room’s telephone (enter it again)',
     has: 'Yes', unknown: 'Unknown', untold: 'Not reported',
     first: {
       link: 'A fresh server? Join by a code', title: 'Join by a code', back: 'Back to the log-in',

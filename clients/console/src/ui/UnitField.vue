@@ -9,8 +9,8 @@ import NameList from './NameList.vue'
 
 /** A field for one unit, by name or number. */
 const unit = defineModel<Num | undefined>()
-/** book: also people who are only in the address book. */
-const props = defineProps<{ book?: boolean }>()
+/** book: also people who are only in the address book. own: only this site's people. */
+const props = defineProps<{ book?: boolean; own?: boolean }>()
 defineOptions({ inheritAttrs: false })
 const { t } = useI18n()
 const record = useRecord()
@@ -19,7 +19,7 @@ const id = useId()
 const field = ref<HTMLInputElement>()
 const labelOf = (n: Num | undefined) => (n ? `${record.nameOf(n)} ${n}` : '')
 const text = ref(labelOf(unit.value))
-const rows = computed(() => (props.book ? record.everybody : record.unitList))
+const rows = computed(() => record.offeredUnits(props))
 const found = computed(() => find(rows.value, text.value, session.site?.number ?? 0))
 watch(unit, (n) => { if (n !== soleMatch()) text.value = labelOf(n) })
 const soleMatch = (): Num | undefined => (found.value.length === 1 ? found.value[0].number : undefined)

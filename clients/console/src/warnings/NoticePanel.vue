@@ -27,7 +27,7 @@ import { minute, whenIssued, word } from './words'
  * One notice: what it says, how far it has got, and what can be done with it. Its `cause` says why it ended.
  */
 const props = defineProps<{ notice: Notice }>()
-const warnings = useWarnings()
+const [warnings, record] = [useWarnings(), useRecord()]
 const tally = computed(() => warnings.tallyOf(props.notice.id))
 const tabs = ['people', 'places', 'answers', 'spread', 'text'] as const
 // A warning that was written elsewhere opens on its text. source: the intake that it came by. orphan: it
@@ -45,7 +45,7 @@ function showPeople(f: Filter): void { filter.value = f; tab.value = 'people' }
         <h2><NoticeBadge :of="notice" /> {{ notice.title }}</h2>
         <span class="dim">
           {{ whenIssued(notice) }} ·
-          {{ notice.source ? $t('warnings.from', { source: word('source', notice.source) }) : useRecord().personOf(notice.by) }}
+          {{ notice.source ? $t('warnings.from', { source: word('source', notice.source) }) : record.issuerOf(notice.by) }}
           <template v-if="endOf(notice)"> · {{ $t('warnings.until', { at: minute(endOf(notice)) }) }}</template>
         </span>
         <SignedBy :signature="notice.signoff" />

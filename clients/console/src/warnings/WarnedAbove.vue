@@ -1,12 +1,17 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import { usePeople } from '../people/store'
 import type { WaitingAbove } from '../wire/types'
 
 /** Names a township's people whom its county warns, and who are still to be reached. */
 const { count, waiting } = defineProps<{ count: number; waiting: WaitingAbove[] }>()
 const stateOf = (p: WaitingAbove) => (p.stuck ? 'stuck' : p.reached ? 'unconfirmed' : 'unreached')
+const people = usePeople()
+void people.load().catch(() => undefined) // without the address book the names stand alone
+/** The township must call those whom the county can't reach, so they come with their numbers. */
+const labelOf = (p: WaitingAbove) => [p.name, ...(p.stuck ? people.mobilesOf(p.unit) : [])].join(' ')
 const lines = computed(() => (['stuck', 'unreached', 'unconfirmed'] as const)
-  .map((state) => ({ state, names: waiting.filter((p) => stateOf(p) === state).map((p) => p.name) }))
+  .map((state) => ({ state, names: waiting.filter((p) => stateOf(p) === state).map(labelOf) }))
   .filter((line) => line.names.length))
 </script>
 

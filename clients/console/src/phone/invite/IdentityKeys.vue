@@ -45,7 +45,7 @@ async function merge() {
   <InviteDialog v-if="dialog === 'invite'" :person="unit" @close="dialog = undefined" />
   <Modal v-if="dialog === 'merge'" :title="$t('vet.double')" @close="dialog = undefined">
     <p>{{ $t('vet.which', { whom: vetting.described(unit) }) }}</p>
-    <NumberPicker v-model="into" :kinds="['unit']" :except="[unit]" single book />
+    <NumberPicker v-model="into" :kinds="['unit']" :except="[unit]" single book own />
     <template #actions>
       <button class="primary" :disabled="busy || !into.length" data-testid="merge-go" @click="run(merge)">
         {{ $t('vet.merge') }}

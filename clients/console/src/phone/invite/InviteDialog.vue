@@ -78,7 +78,7 @@ const create = () => run(async () => {
           <option value="">{{ $t('people.all') }}（{{ book.length }}）</option>
           <option v-for="b in branches" :key="b.path" :value="b.path">{{ b.path }}（{{ b.count }}）</option>
         </select></label>
-        <NumberPicker v-if="org === undefined" v-model="picked" :kinds="['unit']" book />
+        <NumberPicker v-if="org === undefined" v-model="picked" :kinds="['unit']" book own />
         <div v-if="session.has('patch')" class="field">
           <span>{{ $t('invite.more_groups') }}</span><NumberPicker v-model="groups" :kinds="['group']" />
         </div>
