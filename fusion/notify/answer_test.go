@@ -142,3 +142,18 @@ func TestAnUnfinishedNumberIsKeptWithItsCall(t *testing.T) {
 		}
 	})
 }
+
+func TestAnAnswerThatDoesNotConfirmProvesThatItsWriterIsReached(t *testing.T) {
+	for text, reached := range map[string]bool{"求救": true, "需要支援": true, "未到岗": true, "你发错人了": false} {
+		bubble.Test(t, func(t *testing.T) {
+			s, mobile := newCounty(t), "13900001111"
+			s.addPerson(state.Contact{Unit: 10001, Mobiles: []string{mobile}})
+			n, id := s.start("a", "sms"), s.warn(warning.Red, "331124")
+			s.runUntil(5 * time.Second)
+			confirmed, err := n.Replied(t.Context(), mobile, text)
+			if r := s.recipient(id, 10001); err != nil || confirmed || r.Reached() != reached || r.Confirmed.At != 0 {
+				t.Errorf("%s: confirmed %t, %v, %+v", text, confirmed, err, r)
+			}
+		})
+	}
+}

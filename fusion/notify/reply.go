@@ -26,6 +26,7 @@ func (s *Sender) Owners(number string) []fusion.Number {
 
 // Replied takes a text from a number, and reports whether it confirmed a notice. Only a text that is wholly understood
 // does. People who share a number confirm together, and the evidence says so. It also records the text's answers.
+// An answer that doesn't confirm, such as a call for help, still proves that its writer is reached.
 func (s *Sender) Replied(ctx context.Context, number, text string) (confirmed bool, err error) {
 	return s.RepliedAfter(ctx, number, text, time.Time{})
 }
@@ -36,7 +37,7 @@ func (s *Sender) Replied(ctx context.Context, number, text string) (confirmed bo
 func (s *Sender) RepliedAfter(ctx context.Context, number, text string, otherText time.Time) (confirmed bool, err error) {
 	r := textReply{reply.Read(text), state.MillisOf(otherText)}
 	answerErr := cmp.Or(s.answerByText(ctx, number, text, r.Meaning), s.answerTask(ctx, number, text, r))
-	if !r.Confirms {
+	if !r.Confirms && !hasAnswer(r.Meaning) {
 		return false, answerErr
 	}
 	found, err := state.Look(s.deps.Record, func(v *state.View) ([]state.Finding, error) {
@@ -44,7 +45,7 @@ func (s *Sender) RepliedAfter(ctx context.Context, number, text string, otherTex
 		if err != nil {
 			return nil, err
 		}
-		found, err := confirmations(v, units, r, s.deps.Now())
+		found, err := provenBy(v, units, r, s.deps.Now())
 		for i, f := range found {
 			found[i].Note = Label(sharedNote(v, f.Unit, found) + text)
 		}
@@ -53,7 +54,7 @@ func (s *Sender) RepliedAfter(ctx context.Context, number, text string, otherTex
 	for i := 0; i < len(found) && err == nil; i++ {
 		err = s.findings.Add(ctx, found[i])
 	}
-	return len(found) > 0 && err == nil, cmp.Or(err, answerErr)
+	return r.Confirms && len(found) > 0 && err == nil, cmp.Or(err, answerErr)
 }
 
 // sharedNote returns a caveat if the reply also confirmed for somebody else: "Shares a mobile with X, so may not have

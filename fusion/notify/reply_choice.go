@@ -41,8 +41,8 @@ func (t sentText) answeredBy(r textReply) bool {
 	return isLatest || (t.to.Delivered.Means == state.ByText && r.One)
 }
 
-// confirmations returns a confirmation for each open notice that a reply is about.
-func confirmations(v *state.View, units []fusion.Number, r textReply, now time.Time) (found []state.Finding, _ error) {
+// provenBy returns a finding for each open notice that a reply is about: it is confirmed, or at least delivered.
+func provenBy(v *state.View, units []fusion.Number, r textReply, now time.Time) (found []state.Finding, _ error) {
 	open, err := v.OpenNotices()
 	if err != nil {
 		return nil, err
@@ -58,17 +58,24 @@ func confirmations(v *state.View, units []fusion.Number, r textReply, now time.T
 			continue
 		}
 		for _, t := range r.about(texts) {
-			if t.to.StandIn.Open && r.NeedsHuman() {
-				continue // a deputy who is away stands in for nobody
-			}
+			what, proves := r.proves(t)
 			counts := slices.Contains(open, t.notice.ID) || awaitsOrdersConfirmation(v, t.notice, now)
-			if counts && t.answeredBy(r) {
-				found = append(found, state.Finding{Notice: t.notice.ID, Unit: unit, What: state.FoundConfirmed,
+			if proves && counts && t.answeredBy(r) {
+				found = append(found, state.Finding{Notice: t.notice.ID, Unit: unit, What: what,
 					Means: state.ByText, Via: t.to.Last(state.ByText).Via})
 			}
 		}
 	}
 	return found, nil
+}
+
+// proves returns what a reply shows about a text that it answers.
+func (r textReply) proves(t sentText) (_ state.FindingKind, ok bool) {
+	if r.Confirms && !(t.to.StandIn.Open && r.NeedsHuman()) { // a deputy who is away stands in for nobody
+		return state.FoundConfirmed, true
+	}
+	// People also call for help unasked, so our text must have left, and not have bounced.
+	return state.FoundDelivered, !r.Confirms && textSent(t.to) && t.to.Unreachable == ""
 }
 
 // textsTo lists the texts that a unit was sent for the given notices, the latest first. Texts with an unknown
