@@ -32,8 +32,10 @@ type Founding struct {
 	Site     fusion.Site       `cbor:"1,keyasint"`
 	Township state.Township    `cbor:"2,keyasint"`
 	People   []state.BookEntry `cbor:"3,keyasint,omitempty"`
-	// LastNumber is the highest that people had at the server which this one replaces. Other sites remember those.
+	// LastNumber is the highest that people had at the server which this one replaces. New people follow it.
 	LastNumber fusion.Number `cbor:"4,keyasint,omitempty"`
+	// Former has that server's numbers which the site above knows. It would take a new owner for the old one.
+	Former []fusion.Number `cbor:"5,keyasint,omitempty"`
 }
 
 // Carried has all that a township needs if it can't reach the site above.

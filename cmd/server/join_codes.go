@@ -44,8 +44,9 @@ func (s joinCodes) File(code string, x state.SiteInvitation) (string, error) {
 func (s joinCodes) foundingOf(x state.SiteInvitation) (member.Founding, error) {
 	return state.Look(s.node, func(v *state.View) (member.Founding, error) {
 		people, err1 := v.PeopleOf(*x.Township)
-		last, err2 := v.LastPersonOf(x.Site)
-		return member.Founding{Site: x.Site, Township: *x.Township, People: people, LastNumber: last}, cmp.Or(err1, err2)
+		former, last, err2 := v.NumbersOf(x.Site)
+		f := member.Founding{Site: x.Site, Township: *x.Township, People: people, LastNumber: last, Former: former}
+		return f, cmp.Or(err1, err2)
 	})
 }
 

@@ -53,15 +53,24 @@ func (v *View) TownshipWith(code string) (Peer, error) {
 	return kv.Ask(v.r, func(r kv.Source) Peer { return TownshipWith(r, code) })
 }
 
-// LastPersonOf returns the highest number of another site's people that we know, or 0.
-func (v *View) LastPersonOf(s fusion.Site) (last fusion.Number, _ error) {
+// NumbersOf lists the numbers of another site's units that we know, and the highest dialled one of its people.
+func (v *View) NumbersOf(s fusion.Site) (all []fusion.Number, lastPerson fusion.Number, _ error) {
 	err := v.EachUnit(func(u Unit) {
-		if !u.Number.InBook() && u.Number.Site() == s && u.Kind == PersonUnit {
-			last = u.Number
+		if u.Number.Addressable() && u.Number.Site() == s {
+			all = append(all, u.Number)
+			SetIf(&lastPerson, u.Number, u.Kind == PersonUnit && !u.Number.Undialled())
 		}
 	})
-	return last, err
+	return all, lastPerson, err
 }
+
+// Retiring has numbers that a township's former server has given to its units.
+type Retiring struct {
+	Numbers []fusion.Number `json:"numbers"`
+}
+
+// MaxRetiring limits the numbers in one command.
+const MaxRetiring = 500
 
 // SitesInUse returns the numbers that a new township can't get: those of the tree, of enrolled sites, and of townships
 // whose invitations are open.

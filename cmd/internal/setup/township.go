@@ -69,7 +69,7 @@ func (t *township) setUp(ctx context.Context, out io.Writer) (j wire.JoinReply, 
 		return j, err
 	}
 	key, err := t.dir.BackupKey()
-	if err := errors.Join(err, t.dir.AddFirstLimitedCA(ctx)); err != nil {
+	if err := errors.Join(err, t.dir.AddFirstLimitedCA(ctx), t.retireFormerNumbers(ctx)); err != nil {
 		return j, err
 	}
 	j = describe(t.dir)
@@ -84,10 +84,35 @@ func (t *township) setUp(ctx context.Context, out io.Writer) (j wire.JoinReply, 
 // addDutyRoom makes the administrator a dispatcher too, since a township often has one clerk.
 func (t *township) addDutyRoom(ctx context.Context) error {
 	roles := []fusion.Role{fusion.Dispatcher, fusion.SystemAdmin, fusion.SecurityAdmin, fusion.AuditAdmin}
-	if err := t.addUser(ctx, OnlyAdmin, "值班员", firstAdmin, roles); err != nil {
+	if err := t.addUser(ctx, OnlyAdmin, "值班员", t.adminNumber(), roles); err != nil {
 		return err
 	}
 	return t.add(command.PositionSet, state.Position{Number: t.number(firstPosition), Name: "值班席"})
+}
+
+// adminNumber returns the local part of the administrator's number. At a server that replaces another, it follows the
+// former people's numbers, and so will those of all later people.
+func (t *township) adminNumber() uint16 {
+	const count = fusion.LocalNumbers - firstAdmin
+	start := max(int(t.plan.LastNumber.Local())+1-firstAdmin, 0)
+	for i := range count {
+		local := uint16(firstAdmin + (start+i)%count)
+		emergencyDigits, _ := t.cfg.Emergencies().Hidden(t.number(local))
+		if local != firstPosition && emergencyDigits == "" && !slices.Contains(t.plan.Former, t.number(local)) {
+			return local
+		}
+	}
+	return firstAdmin
+}
+
+// retireFormerNumbers keeps the numbers of the server that this one replaces from being given again.
+func (t *township) retireFormerNumbers(ctx context.Context) error {
+	for numbers := range slices.Chunk(t.plan.Former, state.MaxRetiring) {
+		if err := t.dir.WriteAsOperator(ctx, command.NumbersRetire, state.Retiring{Numbers: numbers}); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // enrol exchanges cards with the site above, and takes it as the parent. Offline it returns the reply to carry there.

@@ -42,6 +42,9 @@ func UnitSubject() Subject {
 			command.PeopleMerge: OnCommand[state.PeopleMerge]{
 				Run: (*Change).mergePeople, Audit: "unit.merge",
 			},
+			command.NumbersRetire: OnCommand[state.Retiring]{
+				Run: (*Change).retireNumbers, IsNew: true, Class: Housekeeping,
+			},
 			command.UnitsSeen: OnCommand[state.UnitsSeen]{Run: (*Change).seeUnits},
 		},
 		Events: Events{
@@ -312,6 +315,19 @@ const skippedIDs = state.MaxMembers
 func checkDialled(n fusion.Number) error {
 	if n.Undialled() {
 		return refuse.Conflict("number_missing", "this person has no dialled number: give them one first")
+	}
+	return nil
+}
+
+// retireNumbers keeps new people from getting the numbers of a former server's units.
+func (c *Change) retireNumbers(x state.Retiring) error {
+	if len(x.Numbers) > state.MaxRetiring {
+		return refuse.Bad("bad_payload", "at most %d numbers are retired at once", state.MaxRetiring)
+	}
+	for _, n := range x.Numbers {
+		if n.Addressable() && n.Site() == c.Self().Number && state.KindOf(c, n) == "" {
+			c.Set(table.Retired.Of(n), kv.Present)
+		}
 	}
 	return nil
 }

@@ -268,6 +268,7 @@ const (
 	BookGive         Type = 963 // state.BookChange: at a new township, from its county
 	BookTake         Type = 964 // state.BookLink
 	BookCorrect      Type = 965 // state.BookCorrection
+	NumbersRetire    Type = 970 // state.Retiring
 
 	StreamKeyAdd    Type = 865 // state.StreamKey
 	StreamKeyRevoke Type = 866 // state.IDKey
