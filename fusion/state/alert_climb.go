@@ -24,6 +24,8 @@ type AlertCall struct {
 	To   fusion.Site `json:"to"`            // the site that was asked
 	At   Millis      `json:"at"`            // when it asked
 	Had  bool        `json:"had,omitempty"` // To has confirmed that it has the alert
+	// Down says that To is the caller's own township. It helps, and leaves the escalation to From.
+	Down bool `json:"down,omitempty"`
 }
 
 // Climb is an open alert with the next step of its escalation beyond this site.
@@ -97,10 +99,11 @@ func ClimbOf(r kv.Source, a Alert) Climb {
 }
 
 // EscalatesAt reports whether a site escalates an alert further: the unit's own site, each site that was
-// asked, and those above the unit's site. A site that only shares the alert's group doesn't, since the sites
-// above it aren't the unit's.
+// asked from below, and those above the unit's site. A site that only shares the alert's group doesn't, since the
+// sites above it aren't the unit's.
 func EscalatesAt(r kv.Source, a Alert, self fusion.Site) bool {
-	return a.Unit.Site() == self || slices.ContainsFunc(a.Calls, func(x AlertCall) bool { return x.To == self }) ||
+	askedFromBelow := func(x AlertCall) bool { return x.To == self && !x.Down }
+	return a.Unit.Site() == self || slices.ContainsFunc(a.Calls, askedFromBelow) ||
 		slices.Contains(SitesAbove(r, a.Unit.Site()), self)
 }
 
@@ -153,4 +156,19 @@ func SitesAbove(r kv.Source, s fusion.Site) (out []fusion.Site) {
 // CallsInvolve reports whether a site has asked another to take the alert, or was asked to.
 func (a Alert) CallsInvolve(s fusion.Site) bool {
 	return slices.ContainsFunc(a.Calls, func(x AlertCall) bool { return x.From == s || x.To == s })
+}
+
+// HasClimbed reports whether a site above was asked to take the alert.
+func (a Alert) HasClimbed() bool {
+	return slices.ContainsFunc(a.Calls, func(x AlertCall) bool { return !x.Down })
+}
+
+// Township returns the site below that was asked to take the alert, since the caller lives there. It is 0 if none was.
+func (a Alert) Township() fusion.Site {
+	for _, x := range a.Calls {
+		if x.Down {
+			return x.To
+		}
+	}
+	return 0
 }

@@ -107,6 +107,9 @@ func (p *reading) addEscalations(alert Item, a state.Alert) {
 		text = alert.Text // only that says which alert it is
 	}
 	for _, call := range a.Calls {
+		if call.Down {
+			continue // a township is asked at once, and not because nobody came
+		}
 		var reason string
 		if call.From != p.self.Number { // the site that is called dates the call by its arrival
 			reason = "at_arrival"

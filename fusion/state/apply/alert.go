@@ -77,6 +77,7 @@ func (c *Change) raiseAlert(a state.Alert) error {
 	if old, there := kv.Get[state.Alert](c, table.Alert.OfID(a.ID)); there && old.Unit == a.Unit {
 		return nil // a site above has returned it after a restore, and now the phone repeats it
 	}
+	person := a.PersonInNeed() // mending drops a number that is only in the address book
 	a = c.mendAlert(a)
 	if a.Raised <= 0 {
 		a.Raised = c.At()
@@ -89,7 +90,7 @@ func (c *Change) raiseAlert(a state.Alert) error {
 		return nil
 	}
 	c.MadeObject = true
-	c.openAlert(raised)
+	c.openPersonsAlert(raised, person)
 	return nil
 }
 

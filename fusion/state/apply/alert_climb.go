@@ -36,15 +36,17 @@ func (c *Change) climb(a state.Alert) state.Alert {
 }
 
 // confirmCall records that another site's op asks us to take an alert, and confirms that call. The op is mere news if
-// we have asked that site, if the alert is ours, or if that site is above us.
+// we have asked that site, if the alert is ours, or if that site is above us and doesn't pass the alert down.
 func (c *Change) confirmCall(a state.Alert, from fusion.Site) state.Alert {
 	self := c.Self().Number
 	asked := slices.ContainsFunc(a.Calls, func(x state.AlertCall) bool { return x.From == self && x.To == from })
-	if asked || a.Unit.Site() == self || slices.Contains(state.SitesAbove(c, self), from) || c.isDirectNews(a, from) {
+	down := c.isPassedDown(a, from)
+	isNewsFromAbove := slices.Contains(state.SitesAbove(c, self), from) && !down
+	if asked || a.Unit.Site() == self || isNewsFromAbove || c.isDirectNews(a, from) {
 		return a
 	}
 	var isNew bool
-	a.Calls, isNew = addCall(a.Calls, state.AlertCall{From: from, To: self, At: c.At(), Had: true})
+	a.Calls, isNew = addCall(a.Calls, state.AlertCall{From: from, To: self, At: c.At(), Had: true, Down: down})
 	if !isNew {
 		return a
 	}
@@ -172,7 +174,8 @@ func (c *Change) takeCalls(x callsOp, o *op.Op, _ uint64) error {
 			return refuse.Bad("bad_calls", "site %d cannot have asked site %d", y.From, y.To)
 		}
 		var isNew bool
-		a.Calls, isNew = addCall(a.Calls, state.AlertCall{From: y.From, To: y.To, At: min(y.At, c.At()), Had: y.Had})
+		a.Calls, isNew = addCall(a.Calls, state.AlertCall{From: y.From, To: y.To, At: min(y.At, c.At()), Had: y.Had,
+			Down: c.goesDown(y.From, y.To)})
 		changed = changed || isNew
 	}
 	if !changed {

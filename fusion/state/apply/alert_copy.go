@@ -81,7 +81,7 @@ func (c *Change) updateCopy(a state.Alert) {
 // copyTarget returns the parent if it needs a copy and can keep it quiet, or else 0.
 func (c *Change) copyTarget(a state.Alert) fusion.Site {
 	parent := c.PeerOf(c.Place().Parent)
-	getsItAnyway := len(a.Calls) > 0 || c.SharedWith(a.Group, parent.Site)
+	getsItAnyway := a.HasClimbed() || c.SharedWith(a.Group, parent.Site)
 	if a.State != state.AlertRaised || !parent.Enrolled() || getsItAnyway || state.MayRun03(c, parent.Site) {
 		return 0
 	}

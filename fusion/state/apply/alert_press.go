@@ -236,7 +236,7 @@ func updatedBy(a state.Alert, x state.AlertOp) state.Alert {
 // succeedsWithin is how far apart the ops about an alert and its replacement may arrive, including clock errors.
 const succeedsWithin = state.Millis(5 * 60_000)
 
-// repeatCalls sends a new alert at once to the sites above that we had asked to take the one before it. They
+// repeatCalls sends a new alert at once to the sites that we had asked to take the one before it. They
 // see the old one end, and would believe that all is well until the new one has climbed.
 func (c *Change) repeatCalls(a, old state.Alert) {
 	self, calls := c.Self().Number, len(a.Calls)
@@ -244,7 +244,7 @@ func (c *Change) repeatCalls(a, old state.Alert) {
 	for _, x := range append(c.leftOutAbove(a, old), old.Calls...) {
 		hadOldAlert := x.From == self || slices.Contains(askedByOthers, x.To)
 		if hadOldAlert && !a.CallsInvolve(x.To) {
-			a.Calls, _ = addCall(a.Calls, state.AlertCall{From: self, To: x.To, At: c.At()})
+			a.Calls, _ = addCall(a.Calls, state.AlertCall{From: self, To: x.To, At: c.At(), Down: x.Down})
 			c.sendToAsked(a, x.To)
 		}
 	}

@@ -51,7 +51,10 @@ var opFieldsSince = map[string]uint32{
 
 // neverProposed lists the new fields that no proposer fills: the payload's type also serves as a stored object, or for
 // another command. A name reads like "command 170 exercise".
-var neverProposed = []string{"command 827 5", "command 827 6"} // an outage is noted without calls and provisions
+var neverProposed = []string{
+	"command 827 5", "command 827 6", // an outage is noted without calls and provisions
+	"command 32 calls down", // an alert is raised without calls
+}
 
 // field is a payload or a field in it.
 type field struct {

@@ -135,7 +135,7 @@ func (a *adoption) catchUpNewServers(joined tree.Set) {
 	}
 	for s := range replaced.And(a.built.Members).All() {
 		for _, alert := range state.OpenAlerts(a) {
-			if slices.Contains(above, s) && alert.Unit.Site() == a.site && len(alert.Calls) > 0 && a.Roomy() {
+			if slices.Contains(above, s) && alert.Unit.Site() == a.site && alert.HasClimbed() && a.Roomy() {
 				a.sendToAsked(alert, s)
 				a.sendCalls(alert, []fusion.Site{s})
 			}

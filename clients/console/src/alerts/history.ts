@@ -31,8 +31,8 @@ export function historyOf(a: Alert): Step[] {
     { at: a.carries ? a.raised : firstPress(a), text: dotted(t(began), !!a.group && nameOf(a.group)) },
     byPerson && a.presses && { at: pressed, text: alertWords.value.presses(a.presses), testid: `${id}-presses` },
     (a.came ?? 0) - pressed > LATE_MS && { at: a.came, text: t('alerts.late'), testid: `${id}-late` },
-    ...askedSites(a).map(({ site, at, had }) =>
-      ({ at, text: t('alerts.asked', { site: siteName(site) }) + (had ? '' : t('alerts.no_answer')), testid: `${id}-way` })),
+    ...askedSites(a).map(({ site, at, had, down }) => ({ at, testid: `${id}-way`,
+      text: t(down ? 'alerts.passed_down' : 'alerts.asked', { site: siteName(site) }) + (had ? '' : t('alerts.no_answer')) })),
     a.state === 'raised' && a.stage >= TELEPHONES && { text: t('alerts.telephones') },
     a.state === 'acknowledged'
       && { at: a.acked_at, text: dotted(takenWords(a.acked_by), positions.get(a.acked_position ?? 0)?.name) },

@@ -13,7 +13,7 @@ export const zh = {
     cut_off: '{site}通信中断', unheard: '{site}通信中断，还不知道已有人接手', no_number: '没有本人的手机号，请致电其站点',
     talk_hint: '接手此求救，并把讲话键对准求救人', telephones: '超时无人接手',
     may_not_hear: '不能确定{name}在组内听得到。喊话没有回应，请立即打电话或发消息。',
-    asked: '上报{site}', no_answer: '（未回应）', person_of: '{site} {person}',
+    asked: '上报{site}', passed_down: '转给{site}', no_answer: '（未回应）', person_of: '{site} {person}',
     state: { raised: '无人接手', acknowledged: '已接手', cleared: '已结束' },
   },
 }
@@ -36,7 +36,7 @@ export const en: typeof zh = {
     no_number: 'No mobile number is known: call their site',
     talk_hint: 'Takes the SOS, and aims the talk key at its sender', telephones: 'Nobody has taken it in time',
     may_not_hear: '{name} may not hear this group. Without an answer, call or write at once.',
-    asked: 'Escalated to {site}', no_answer: ' (no answer)', person_of: '{person} of {site}',
+    asked: 'Escalated to {site}', passed_down: 'Passed to {site}', no_answer: ' (no answer)', person_of: '{person} of {site}',
     state: { raised: 'not taken', acknowledged: 'taken', cleared: 'closed' },
   },
 }

@@ -1,7 +1,7 @@
 import type { Alert } from '../wire/types'
 
-/** A site that was asked to take an alert. `had` means that it confirmed receiving the request. */
-export interface Asked { site: number; at: number; had: boolean }
+/** A site that was asked to take an alert. `had` means that it confirmed receiving the request. `down`: it is the caller's township. */
+export interface Asked { site: number; at: number; had: boolean; down?: boolean }
 
 /** The sites that were called about an alert, each once, in the order of the first call. */
 export function askedSites(a: Alert): Asked[] {
@@ -9,7 +9,7 @@ export function askedSites(a: Alert): Asked[] {
   for (const c of a.calls ?? []) {
     const known = out.find((x) => x.site === c.to)
     if (known) known.had ||= !!c.had
-    else out.push({ site: c.to, at: c.at, had: !!c.had })
+    else out.push({ site: c.to, at: c.at, had: !!c.had, down: c.down })
   }
   return out
 }

@@ -87,6 +87,7 @@ export interface AlertCall {
   to: number
   at: number
   had?: boolean
+  down?: boolean
 }
 
 /** wire.AlertDeed */

@@ -131,7 +131,7 @@ func sitesConcerned(c *apply.Change, parts []fusion.ID) (sites []fusion.Site) {
 	for _, id := range parts {
 		a, _ := kv.Get[state.Alert](c, table.Alert.OfID(id))
 		m, _ := kv.Get[state.Message](c, table.Message.OfID(id))
-		sites = append(sites, cmp.Or(a.Unit, m.From).Site())
+		sites = append(sites, cmp.Or(a.Unit, m.From).Site(), a.Township())
 		// There is a carriage for each site that a message was sent to. Our own plea may have gone to sites below too.
 		for _, k := range kv.Keys(c, table.Carriage.OfID(id), kv.NoLimit) {
 			sites = append(sites, k.LastSite())
@@ -145,7 +145,7 @@ func sitesConcerned(c *apply.Change, parts []fusion.ID) (sites []fusion.Site) {
 	slices.Sort(sites)
 	return slices.DeleteFunc(slices.Compact(sites), func(s fusion.Site) bool {
 		aboveOrBelow := slices.Contains(above, s) || isBelow(c, s, self)
-		return s == self || !aboveOrBelow || !canBeTold(c, s)
+		return s == 0 || s == self || !aboveOrBelow || !canBeTold(c, s)
 	})
 }
 
@@ -165,7 +165,8 @@ func fileNow(c *apply.Change, b *matter.Book, id fusion.ID) {
 	}
 }
 
-// takeTold applies another site's toldOp. A site is believed only about its own people and those of the sites below it.
+// takeTold applies another site's toldOp. A site is believed only about its own people, those of the sites below it,
+// and alerts that were passed down to it.
 func takeTold(c *apply.Change, x toldOp, o *op.Op, _ uint64) error {
 	if !state.IsUpgraded(c) {
 		return state.ErrNeedsUpgrade
@@ -191,7 +192,10 @@ func takeTold(c *apply.Change, x toldOp, o *op.Op, _ uint64) error {
 	}
 	told := matter.Told{From: o.Origin, Stamp: o.HLC, TakenBy: foreign(x.TakenBy), Passed: x.Passed, Safe: x.Safe,
 		Result: matter.Result{By: foreign(x.EndedBy), At: c.At(), Text: x.Result}, Names: x.names(o.Origin)}
-	mayTell := func(p matter.Part) bool { return p.Unit.Site() == o.Origin || isBelow(c, p.Unit.Site(), o.Origin) }
+	mayTell := func(p matter.Part) bool {
+		a, _ := kv.Get[state.Alert](c, table.Alert.OfID(p.ID))
+		return p.Unit.Site() == o.Origin || isBelow(c, p.Unit.Site(), o.Origin) || a.Township() == o.Origin
+	}
 	b := bookOf(c)
 	for _, id := range slices.Concat(x.Parts, x.Unread) {
 		fileNow(c, b, id)

@@ -14,7 +14,7 @@ import (
 // A caller's texts to the duty room go wherever their SOS has gone, since another site may be the one that helps.
 // They go as ordinary messages.
 
-// sendWords sends a caller's messages to the sites above that have their SOS and lack them.
+// sendWords sends a caller's messages to their township and the sites above, if those have their SOS.
 func sendWords(c *apply.Change, m matter.Matter) {
 	self := c.Self().Number
 	if m.Unit.Site() != self || matter.PersonBehind(c, m.Unit) == 0 { // not our unit, or a gateway for many people
@@ -26,7 +26,11 @@ func sendWords(c *apply.Change, m matter.Matter) {
 		}
 		sos, _ := kv.Get[state.Alert](c, table.Alert.OfID(p.ID))
 		lacksSOS := func(s fusion.Site) bool { return !sos.CallsInvolve(s) && !c.SharedWith(sos.Group, s) }
-		for _, site := range slices.DeleteFunc(slices.Clone(state.SitesAbove(c, self)), lacksSOS) {
+		sites := slices.DeleteFunc(slices.Clone(state.SitesAbove(c, self)), lacksSOS)
+		if township := sos.Township(); township != 0 {
+			sites = append(sites, township)
+		}
+		for _, site := range sites {
 			for _, words := range wordsAfter(c, m, sos) {
 				if c.Roomy() { // beyond the command's write limit, the rest goes with the matter's next change
 					c.CopyToDutyRoom(words, site)
