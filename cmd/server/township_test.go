@@ -82,6 +82,11 @@ func TestATownshipKeepsItsMembersOverAWrongClickAndItsNumberOverANewServer(t *te
 		return top.Session.Load().Call(t.Context(), http.MethodPost, "/join-codes", wire.JoinCodeRequest{
 			Township: &wire.TownshipRequest{Name: "古市镇", Code: "331124100", Replace: replace}}, &code)
 	}
+	county.Until(time.Minute, "the page to show the township's link", func() bool { // it follows a moment later
+		return slices.ContainsFunc(itemsAt[wire.SiteState](t, top, "/sites"), func(s wire.SiteState) bool {
+			return s.Site == 8 && slices.ContainsFunc(s.Links, wire.SiteLink.Connected)
+		})
+	})
 	for reason, replace := range map[string]bool{"division_taken": false, "site_alive": true} {
 		if err := ask(replace); err == nil || !strings.Contains(err.Error(), reason) {
 			t.Fatalf("got %v, want %s", err, reason)

@@ -270,6 +270,7 @@ const (
 	BookCorrect      Type = 965 // state.BookCorrection
 	BookOffer        Type = 966 // state.BookChange: at a township, for its county
 	BookSettle       Type = 967 // state.BookChange: at a county, the offers that it has entered
+	NumbersRetire    Type = 970 // state.Retiring
 
 	StreamKeyAdd    Type = 865 // state.StreamKey
 	StreamKeyRevoke Type = 866 // state.IDKey
