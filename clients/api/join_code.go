@@ -118,6 +118,9 @@ func (s *joinCodeRoutes) addTownship(r *http.Request, id fusion.ID, q wire.Towns
 	x := state.SiteInvitation{Hash: hash, Site: q.Site, Expires: msOf(s.now().Add(townshipCodeLife)), Township: &t}
 	people, err1 := getObject(s, (*state.View).PeopleOf, t)
 	former, err2 := getObject(s, (*state.View).TownshipWith, t.Code)
+	if q.Replace && t.DutyNumber == "" {
+		t.DutyNumber = s.dutyNumberOf(former.Site)
+	}
 	// A township gets its former number. The record refuses the code unless that site is cut out.
 	switch x.Site, err = cmp.Or(x.Site, former.Site), cmp.Or(err1, err2); {
 	case err != nil:
@@ -144,6 +147,12 @@ func (s *joinCodeRoutes) addTownship(r *http.Request, id fusion.ID, q wire.Towns
 		out.File, err = s.codes.File(text, x)
 	}
 	return out, err
+}
+
+// dutyNumberOf returns the number that a township has reported last, if any.
+func (s *joinCodeRoutes) dutyNumberOf(township fusion.Site) string {
+	reported, _ := getObject(s, (*state.View).ReportedContacts, township) // the township can still enter it
+	return reported.Contacts.DutyRoom
 }
 
 // isKnown reports whether a request is repeated. It mustn't cut out the server that has used its code.

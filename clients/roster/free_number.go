@@ -66,9 +66,6 @@ func NewFreeNumbers(v *state.View, emergency emergency.Plan, kind string) (*Free
 	return f, err
 }
 
-// SkipTo makes Next go on behind a number, unless it is further already.
-func (f *FreeNumbers) SkipTo(n fusion.Number) { f.last = max(f.last, n) }
-
 // A restored site leaves out so many numbers behind the highest in its backup.
 const (
 	skippedUnits  = 500

@@ -55,6 +55,12 @@ func (x KeyContacts) equal(y KeyContacts) bool {
 		x.MorePeople == y.MorePeople && x.MoreCallers == y.MoreCallers
 }
 
+// ReportedContacts returns what a site has given last, also if it is cut out.
+func (v *View) ReportedContacts(s fusion.Site) (SiteContacts, error) {
+	x, _, err := kv.Find[SiteContacts](v.r, SiteContactsKey().Site(s))
+	return x, err
+}
+
 // KeyContactsDue reports whether the parent lacks these numbers, and can take them. A thin link never carries them.
 func (v *View) KeyContactsDue(x KeyContacts) (bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) bool {

@@ -59,7 +59,7 @@ func (k *Keeper) Run(ctx context.Context) error {
 		given, takeErr := state.Look(k.Record, (*state.View).BookGiven)
 		if takeErr == nil && (given != taken || (failed && given != 0)) {
 			taken = given
-			takeErr = cmp.Or(Take(ctx, k.Record, k.Emergencies, 0), enterOffers(ctx, k.Record, k.Emergencies))
+			takeErr = cmp.Or(Take(ctx, k.Record, k.Emergencies), enterOffers(ctx, k.Record, k.Emergencies))
 			k.changed.Store(true) // a correction may have come too late, and is then made again
 		}
 		reaches, _ := state.Look(k.Record, reachesCounty) // tell reports an error

@@ -32,14 +32,14 @@ type taker struct {
 	units  map[fusion.Number]fusion.Number // our numbers, by the county's
 }
 
-// Take writes what the county has given into this site's address book. New people get numbers above after.
-func Take(ctx context.Context, r Record, emergencies emergency.Plan, after fusion.Number) error {
+// Take writes what the county has given into this site's address book.
+func Take(ctx context.Context, r Record, emergencies emergency.Plan) error {
 	t := &taker{record: r, units: make(map[fusion.Number]fusion.Number)}
 	if err := t.readLinks(); err != nil || !slices.ContainsFunc(t.links, state.BookLink.Waits) {
 		return err
 	}
 	// All people get their numbers first, since an entry may name a later one as its deputy.
-	addErr := t.addPeople(ctx, emergencies, after)
+	addErr := t.addPeople(ctx, emergencies)
 	if err := t.readLinks(); err != nil {
 		return err
 	}
@@ -67,7 +67,7 @@ func identity(e state.BookEntry) string {
 }
 
 // addPeople links each new entry to the person whom the township has entered already, or else to a new one.
-func (t *taker) addPeople(ctx context.Context, emergencies emergency.Plan, after fusion.Number) error {
+func (t *taker) addPeople(ctx context.Context, emergencies emergency.Plan) error {
 	fresh := slices.DeleteFunc(slices.Clone(t.links), func(l state.BookLink) bool { return l.Unit != 0 || l.Ended })
 	if len(fresh) == 0 {
 		return nil
@@ -82,7 +82,6 @@ func (t *taker) addPeople(ctx context.Context, emergencies emergency.Plan, after
 	if err := cmp.Or(err1, err2, err3); err != nil {
 		return err
 	}
-	free.SkipTo(after)
 	isLinked, unlinked := make(map[fusion.Number]bool), make(map[string]fusion.Number)
 	for _, unit := range t.units {
 		isLinked[unit] = true

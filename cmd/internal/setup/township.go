@@ -155,5 +155,5 @@ func (t *township) addPeople(ctx context.Context) error {
 			return err
 		}
 	}
-	return townshipbook.Take(ctx, t.node, t.cfg.Emergencies(), t.plan.LastNumber)
+	return townshipbook.Take(ctx, t.node, t.cfg.Emergencies())
 }

@@ -26,7 +26,7 @@ export const zh = {
       + '新服务器沿用站点编号，得到县里的通讯录和共享的通话组；账号、手机、组成员和设备须重新设置。',
     unshare_sure: '停止向{sites}共享“{name}”？那里的人将立即离开这个组，收不到它的讲话和撤离令。'
       + '30 天内恢复共享，成员会自动回来。',
-    all_below: '所有下级站点', duty_number_again: '值班电话（不沿用，请重新填写）',
+    all_below: '所有下级站点', duty_number_again: '值班电话（不填则沿用）',
     has: '有', unknown: '不明', untold: '未上报',
     first: {
       link: '新服务器？用接入码加入', title: '用接入码加入', back: '返回登录',
@@ -89,7 +89,7 @@ export const en: typeof zh = {
       + 'The new one gets its number, its people and the shared groups, but no accounts, phones, members or devices.',
     unshare_sure: 'Stop sharing “{name}” with {sites}? The people there leave the group at once, '
       + 'and miss its speech and orders. They return if you share it again within 30 days.',
-    all_below: 'all sites below', duty_number_again: 'Duty room’s telephone (enter it again)',
+    all_below: 'all sites below', duty_number_again: 'Duty room’s telephone (empty: as before)',
     has: 'Yes', unknown: 'Unknown', untold: 'Not reported',
     first: {
       link: 'A fresh server? Join by a code', title: 'Join by a code', back: 'Back to the log-in',
