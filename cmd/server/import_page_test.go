@@ -84,7 +84,7 @@ func TestTheChecksOfListsAndMapsNameWhatTheyLeaveOut(t *testing.T) {
 	chooseFile(t, b, "import-file", "短号.csv", "姓名,手机\n测试戊,1390000000\n测试己,13900000006\n")
 	awaitText(t, b, `.warn[data-testid="import-state"]`, "1 行有提示，请先核对。尚未导入：新建 2")
 
-	click("nav-plot", "layers-open")
+	click("nav-dispatch", "tab-plot", "layers-open")
 	chooseFile(t, b, "layer-file", "影像.kml", "<kml><GroundOverlay/></kml>")
 	awaitText(t, b, `[data-testid="layer-wrong"]`, "图片")
 	chooseFile(t, b, "layer-file", "水库.ovkml", "<kml><GroundOverlay/><Placemark><OvCoordType>GCJ02</OvCoordType>"+

@@ -1,20 +1,19 @@
 import { defineAsyncComponent, type Component } from 'vue'
 import AuditPage from './audit/AuditPage.vue'
 import CallPage from './calls/CallPage.vue'
+import CheckupPage from './checkup/CheckupPage.vue'
 import ConferencePage from './conference/ConferencePage.vue'
 import DispatchPage from './dispatch/DispatchPage.vue'
 import { useDuty } from './duty/store'
 import { parts, seesHealth } from './health/address'
 import HealthPage from './health/HealthPage.vue'
 import JournalPage from './journal/JournalPage.vue'
-import MapPage from './map/MapPage.vue'
 import MessagePage from './messages/MessagePage.vue'
 import PartnersPage from './partners/PartnersPage.vue'
 import PeoplePage from './people/PeoplePage.vue'
 import PlanPage from './plans/PlanPage.vue'
 import { usePlans } from './plans/store'
 import PositionPage from './positions/PositionPage.vue'
-import ReachabilityPage from './reachability/ReachabilityPage.vue'
 import ReportPage from './reports/ReportPage.vue'
 import ReviewPage from './review/ReviewPage.vue'
 import { keepsRoster } from './roster/polled'
@@ -37,12 +36,11 @@ const AdminPage = defineAsyncComponent(loadAdmin)
  * A store's `reads` says that the user has the right to read its data.
  */
 export const pages = {
-  dispatch: page('command', DispatchPage, { largeTalkKey: true }),
+  dispatch: page('command', DispatchPage, { largeTalkKey: true, detachable: true }),
   calls: page('contact', CallPage, { largeTalkKey: true }),
   conference: page('pictures', ConferencePage),
   messages: page('contact', MessagePage),
   journal: page('contact', JournalPage, { detachable: true }),
-  plot: page('command', MapPage, { largeTalkKey: true, detachable: true }),
   video: page('pictures', VideoPage, { largeTalkKey: true, detachable: true }),
   positions: page('shift', PositionPage),
   people: page('contact', PeoplePage, { detachable: true }),
@@ -56,7 +54,9 @@ export const pages = {
   }),
   audit: page('system', AuditPage, { inMenu: () => useSession().has('read_audit') }),
   roster: page('shift', RosterPage, { inMenu: keepsRoster }),
-  reachability: page('warn', ReachabilityPage, { inMenu: keepsRoster }),
+  reachability: page('warn', CheckupPage, {
+    inMenu: () => keepsRoster() || useSession().has('see_status'), parts: ['checkup'],
+  }),
   review: page('respond', ReviewPage, { inMenu: () => useSession().has('replay_all') }),
   partners: page('respond', PartnersPage, { inMenu: () => useSession().has('patch') }),
 }

@@ -34,7 +34,7 @@ const print = () => { window.print() }
 
 <template>
   <section class="panel col">
-    <h2 class="noprint">{{ $t('checkup.name') }}</h2>
+    <h2 class="noprint">{{ $t('checkup.devices') }}</h2>
     <p v-if="failed" class="warn noprint">{{ $t('health.failed') }}</p>
     <div class="row noprint">
       <template v-if="mayRun">

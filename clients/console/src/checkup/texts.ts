@@ -1,6 +1,6 @@
 export const zh = {
   checkup: {
-    name: '汛前检查', begin: '开始检查', stop: '中止检查', none: '还没有做过汛前检查',
+    devices: '链路和设备', begin: '开始检查', stop: '中止检查', none: '还没有做过汛前检查',
     hint: '将试呼值班电话和测试手机（请接听并按 1）、发测试短信、在电台通话组试呼（请用电台回答）。遇求救或预警自动中止。',
     sheets: '历次记录', title: '{site} 汛前检查记录（第 {n} 次）', about: '检查时间：{from} 至 {to}，发起：{by}',
     system: '定时检查', operator: '服务器命令行', running: '正在检查，还有 {n} 项', stopped: '检查已中止。',
@@ -25,7 +25,7 @@ export const zh = {
 
 export const en: typeof zh = {
   checkup: {
-    name: 'Checkup', begin: 'Start', stop: 'Stop', none: 'No checkup has run yet',
+    devices: 'Links and devices', begin: 'Start', stop: 'Stop', none: 'No checkup has run yet',
     hint: 'It calls the duty telephones and the test mobile (press 1), sends texts, and asks the radios for an answer. '
       + 'A call for help or a warning stops it.',
     sheets: 'Results', title: '{site}: checkup {n}', about: 'From {from} to {to}, begun by {by}',

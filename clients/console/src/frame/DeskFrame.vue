@@ -15,7 +15,7 @@ import { question } from '../ui/ask'
 import AskDialog from '../ui/AskDialog.vue'
 import { hasBodyClass } from '../ui/element'
 import { useUi } from '../ui/ui'
-import { detached } from '../ui/view'
+import { detached, isElsewhere } from '../ui/view'
 import { currentName } from './menu'
 import { loadNameplate } from './nameplate'
 import PageWindow from './PageWindow.vue'
@@ -40,7 +40,7 @@ const columnInSight = computed(() => currentName.value === 'dispatch' && !hasBod
       <UrgentNews />
       <QueueLine v-if="!columnInSight" :matters="matters.rows" />
       <main class="main" tabindex="-1">
-        <p v-if="detached.has(currentName)" class="empty">{{ $t('frame.elsewhere') }}</p>
+        <p v-if="isElsewhere(currentName)" class="empty">{{ $t('frame.elsewhere') }}</p>
         <component :is="page.component" v-else />
         <SideCard />
         <div id="dialogs"></div>

@@ -6,17 +6,17 @@ import { pages } from '../pages'
 import Icon from '../ui/Icon.vue'
 import type { Section } from '../ui/page'
 import { sections } from '../ui/page'
-import { detached, go } from '../ui/view'
+import { go, isElsewhere } from '../ui/view'
 import { currentName, useRail } from './menu'
 
 const [rail, matters] = [useRail(), useMatters()]
 const lastShown: Partial<Record<Section, PageName>> = { pictures: 'video' }
-watchEffect(() => { if (currentName.value !== 'plot') lastShown[pages[currentName.value].section] = currentName.value })
+watchEffect(() => { lastShown[pages[currentName.value].section] = currentName.value })
 
-/** Opens the page that was open last. 指挥 is always the working screen. */
+/** Opens the page that was open last. */
 function open({ section, entries }: typeof rail.value[number]): void {
   const choices = [lastShown[section], ...entries.map((entry) => entry.name)]
-  go(choices.find((name) => name && !detached.has(name)) ?? entries[0].name)
+  go(choices.find((name) => name && !isElsewhere(name)) ?? entries[0].name)
 }
 </script>
 

@@ -8,6 +8,7 @@ import { detached, go } from '../ui/view'
 
 /** Moves a page into a window of its own, and shows the working screen here. */
 export function detach(name: PageName): void {
+  if (detached.has(name)) { detached.get(name)!.focus(); return }
   const other = window.open('', '', 'popup,width=1280,height=720')
   if (!other) { toast(i18n.global.t('frame.blocked'), 'warn'); return }
   other.document.write('<!doctype html><meta charset="utf-8"><body>')

@@ -1,6 +1,5 @@
 <script setup lang="ts">
 import { onMounted, ref, watch } from 'vue'
-import CheckupSection from '../checkup/CheckupSection.vue'
 import GatewayList from '../gateways/GatewayList.vue'
 import NodeTable from '../nodes/NodeTable.vue'
 import { useSession } from '../session/store'
@@ -26,12 +25,11 @@ watch(view, reveal)
 
 <template>
   <div ref="page" class="page scroll health" tabindex="0" data-testid="health-page">
-    <ProblemList class="noprint" data-part="problems" />
+    <ProblemList data-part="problems" />
     <template v-if="session.has('see_status')">
-      <SiteList class="noprint" data-part="sites" />
-      <GatewayList class="noprint" data-part="gateways" />
-      <NodeTable class="noprint" data-part="nodes" />
-      <CheckupSection data-part="checkup" />
+      <SiteList data-part="sites" />
+      <GatewayList data-part="gateways" />
+      <NodeTable data-part="nodes" />
     </template>
   </div>
 </template>

@@ -5,7 +5,7 @@ import { detached, go, view } from '../ui/view'
 import type { Phrase } from '../wire/types'
 
 /** The sections of the health page. Each is also an address, such as `#nodes`. */
-export const parts = ['problems', 'sites', 'network', 'gateways', 'nodes', 'checkup'] as const
+export const parts = ['problems', 'sites', 'network', 'gateways', 'nodes'] as const
 
 export function showHealth(part: (typeof parts)[number]): void {
   if (detached.has('health')) go('health')

@@ -10,7 +10,7 @@ import { gather } from '../ui/gather'
 import { remembered, useSettings } from '../ui/settings'
 import { useTheme } from '../ui/theme'
 import { now } from '../ui/time'
-import { go, isShown } from '../ui/view'
+import { go } from '../ui/view'
 import type { Alert, Fix, Num } from '../wire/types'
 import { createAtlas } from './atlas'
 import type { Name } from './drawing'
@@ -134,11 +134,11 @@ export const useMap = defineStore('map', () => {
     ])
     return [people, [...atlas.drawings.values()].flat()].find((places) => places.length) ?? baseMap
   }
-  /** Moves the map to some places, and opens the working screen if no map is shown. */
+  /** Moves the map to some places, and opens the working screen. */
   function show(places: Place[], id = ''): void {
     selected.value = id
     region.value = places
-    if (!isShown('plot')) go('dispatch')
+    go('dispatch')
   }
   async function landmarkOf({ lat, lon }: Place): Promise<Name | undefined> {
     if (!atlas.drawings.size) return undefined

@@ -66,7 +66,7 @@ const withdraw = () => run(async () => {
     <div class="grow">
       <b>{{ kindsInWords(item) }}</b>
       <span class="chip" :class="status[1]">{{ $t(`partners.stage.${status[0]}`) }}</span>
-      <div>{{ bounds }} <a v-if="item.area" href="#plot" @click="map.region = item.area">{{ areaName }}</a></div>
+      <div>{{ bounds }} <a v-if="item.area" href="#dispatch" @click="map.region = item.area">{{ areaName }}</a></div>
       <div class="dim">
         {{ stamp(item.since ?? item.at) }} – {{ stamp(item.ended ?? item.until) }}
         · {{ $t('partners.asked_by', { name: record.personOf(item.by) }) }}

@@ -1,6 +1,7 @@
 export const zh = {
-  nav: { reachability: '联络检查' },
+  nav: { reachability: '汛前检查' },
   reachability: {
+    title: '人员联络',
     counts: '共 {total} 人：联系不上 {unreachable} 人，经测试证实畅通 {proved} 人', find: '姓名、单位或职务，回车查找',
     cut: '只列出前 2000 人，请按单位查找其余的人。', more: '显示更多', stop: '中止测试（还有 {n} 人）',
     who: '人员', ways: '现在可用的方式', call: '试呼', text: '测试短信', all_call: '试呼这 {n} 人', all_text: '给这 {n} 人发测试短信',
@@ -28,8 +29,9 @@ export const zh = {
 }
 
 export const en: typeof zh = {
-  nav: { reachability: 'Reachability' },
+  nav: { reachability: 'Checkup' },
   reachability: {
+    title: 'People',
     counts: 'People: {total} · unreachable: {unreachable} · verified by a test: {proved}',
     find: 'Name, organisation or duty, then Enter',
     cut: 'Only the first 2000 are listed. Search by organisation for the rest.', more: 'Show more',

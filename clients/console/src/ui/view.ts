@@ -12,8 +12,10 @@ window.addEventListener('hashchange', () => { view.value = location.hash.slice(1
 export const detached = shallowReactive(new Map<PageName, Window>())
 
 export const isShown = (name: PageName): boolean => (view.value || 'dispatch') === name
+/** The working screen stays at the desk: its window has only a second map. */
+export const isElsewhere = (name: PageName): boolean => name !== 'dispatch' && detached.has(name)
 export function go(name: PageName): void {
-  if (detached.has(name)) detached.get(name)!.focus()
+  if (isElsewhere(name)) detached.get(name)!.focus()
   else if (!isShown(name)) location.hash = view.value = name
 }
 

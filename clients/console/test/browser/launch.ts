@@ -57,6 +57,7 @@ export const pageNames = (page: Page): Promise<string[]> => page.locator('nav [d
 
 /** Opens a page as a user does: by its section in the rail, and then by its tab. */
 export async function visit(page: Page, name: string): Promise<void> {
+  if (name === 'plot') return await visit(page, 'dispatch').then(() => page.getByTestId('tab-plot').click())
   const tab = page.getByTestId(`nav-${name}`)
   if (!(await tab.isVisible())) await page.getByTestId(`rail-${await tab.getAttribute('data-section')}`).click()
   await tab.click()

@@ -17,6 +17,7 @@ import { useStatus } from '../../src/status/store'
 import { now } from '../../src/ui/time'
 import type { SiteLink, SiteState } from '../../src/wire/types'
 import { at, rowsOf, show } from './page'
+import { view } from '../../src/ui/view'
 
 const fibre = { bearer: 'internet', ready: true, frames: true, rate: 1e7, drain_ms: 0 } as SiteLink
 const broken = { ...fibre, ready: false, down: 1 }
@@ -110,3 +111,9 @@ it.each(parts)('shows the health page at #%s', (part) => {
   showHealth(part)
   expect(currentName.value).toBe('health')
 })
+
+it.each([['checkup', 'reachability'], ['reachability', 'reachability'], ['plot', 'dispatch']])(
+  'keeps the address #%s', (address, name) => {
+    view.value = address
+    expect(currentName.value).toBe(name)
+  })

@@ -8,7 +8,7 @@ import { outsideNumber } from '../../src/calls/outside'
 import { useCalls } from '../../src/calls/store'
 import MessagePage from '../../src/messages/MessagePage.vue'
 import { lookUp, personOf } from '../../src/people/book'
-import MapPage from '../../src/map/MapPage.vue'
+import PositionList from '../../src/map/PositionList.vue'
 import { useMap } from '../../src/map/store'
 import { useRecord } from '../../src/record/store'
 import { useSession } from '../../src/session/store'
@@ -92,7 +92,7 @@ describe('people are found by any input', () => {
     hide()
   })
   it('on 位置, which also takes coordinates', async () => {
-    const hide = show(MapPage)
+    const hide = show(PositionList)
     const measure = async (text: string) => {
       await type('plot-origin', text)
       at('plot-origin').closest('form')!.dispatchEvent(new Event('submit'))
@@ -117,7 +117,7 @@ describe('people are found by any input', () => {
   })
   it('on 位置, even if an alert makes somebody appear twice', async () => {
     useRecord().alerts.set('a', { id: 'a', unit: 10301, lat: 28.4, lon: 120.7, text: '', state: 'raised', raised: 1, stage: 1 })
-    const hide = show(MapPage)
+    const hide = show(PositionList)
     for (const text of ['陆远', '10301']) {
       useMap().chosen = undefined
       await type('plot-origin', text)

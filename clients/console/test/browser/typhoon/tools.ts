@@ -1,7 +1,6 @@
 import type { Annotation, Member } from '../../../src/wire/types.ts'
 import type { Checks } from '../day/checks.ts'
 import { expect, until } from '../day/checks.ts'
-import { visit } from '../launch.ts'
 import type { Night } from './night.ts'
 
 /** The working screen's other tools, each checked at the other end. */
@@ -54,7 +53,6 @@ export async function tools(c: Checks, night: Night): Promise<void> {
   })
   await c.check('the map works in a second window, and so does the talk key', async () => {
     await id('group-10012-select').click()
-    await visit(desk, 'plot')
     const [other] = await Promise.all([desk.waitForEvent('popup'), id('detach').click()])
     await other.locator('[data-drawn-by]').waitFor()
     await other.keyboard.down('Space')

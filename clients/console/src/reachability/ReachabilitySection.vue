@@ -46,9 +46,9 @@ const stop = () => run(() => post('/reach-tests/stop').then(load))
 </script>
 
 <template>
-  <div class="page" data-testid="reachability-page">
+  <div class="col" data-testid="reachability-page">
     <VerdictBar
-      :id="level" :level="level" :title="$t('nav.reachability')" :failed="failed"
+      :id="level" :level="level" :title="$t('reachability.title')" :failed="failed"
       :text="data && $t('reachability.counts', { ...data })"
     />
     <div class="row">
@@ -69,7 +69,7 @@ const stop = () => run(() => post('/reach-tests/stop').then(load))
       </button>
     </div>
     <p v-if="data?.people && data.total > data.people.length" class="warn">{{ $t('reachability.cut') }}</p>
-    <div class="panel scroll grow">
+    <div class="panel">
       <table>
         <thead><tr><th v-for="h in ['who', 'ways', ...media]" :key="h">{{ $t(`reachability.${h}`) }}</th></tr></thead>
         <tbody>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, nextTick, ref, shallowRef, watch } from 'vue'
+import { computed, nextTick, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { ofZone } from '../alerts/zone'
 import { useCard } from '../card/store'
@@ -8,7 +8,6 @@ import { useRecord } from '../record/store'
 import HomeSite from '../sites/HomeSite.vue'
 import { useSession } from '../session/store'
 import { places } from '../input/place'
-import TrackLayer from '../tracks/TrackLayer.vue'
 import TrackPanel from '../tracks/TrackPanel.vue'
 import Icon from '../ui/Icon.vue'
 import { attempt } from '../ui/fault'
@@ -21,7 +20,6 @@ import { put } from '../wire/http'
 import type { Fix, Num, TrackPoint } from '../wire/types'
 import type { Datum } from './datum'
 import { datums, toWGS84 } from './datum'
-import DeskMap from './DeskMap.vue'
 import type { Place } from './geo'
 import { coordinates, distance, wind } from './geo'
 import LayerDialog from './LayerDialog.vue'
@@ -31,7 +29,7 @@ import { useMap } from './store'
 import { ago } from './words'
 
 /**
- * The map page: the map, and a list of points (units and alerts) with their distances from an origin.
+ * The map's points (units and alerts), with their distances from an origin.
  * `map.from` is the origin in use, `map.chosen` the one that the user set, and `map.selected` the ID of
  * the highlighted point.
  */
@@ -42,7 +40,7 @@ const card = useCard()
 const { t } = useI18n()
 const layerDialogOpen = ref(false)
 const trackOpen = ref(false)
-const track = shallowRef<TrackPoint[]>()
+const track = defineModel<TrackPoint[]>('track')
 const typed = ref('')
 const site = computed(() => session.site?.number ?? 0)
 const error = ref('')
@@ -123,88 +121,85 @@ watch(() => map.selected, async (id) => {
   await nextTick()
   list.value?.querySelector(`[data-point="${id}"]`)?.scrollIntoView({ block: 'nearest' })
 }, { immediate: true })
+defineExpose({ measureAt: (at: Place) => { swapped.value = undefined; setOrigin(at) } })
 </script>
 
 <template>
-  <DeskMap class="plot" data-testid="plot-page" @double="swapped = undefined; setOrigin($event)">
-    <template #default="{ frame }"><TrackLayer v-if="track?.length" :frame="frame" :points="track" /></template>
-    <template #side>
-      <header class="row">
-        <h2 class="grow">{{ $t('plot.title') }} <small class="num">{{ map.points.length }}</small></h2>
-        <button class="small" data-testid="track-open" @click="trackOpen = !trackOpen">
-          {{ $t(trackOpen ? 'tracks.close' : 'tracks.title') }}
+  <section class="positions" data-testid="plot-page">
+    <header class="row">
+      <h2 class="grow">{{ $t('plot.title') }} <small class="num">{{ map.points.length }}</small></h2>
+      <button class="small" data-testid="track-open" @click="trackOpen = !trackOpen">
+        {{ $t(trackOpen ? 'tracks.close' : 'tracks.title') }}
+      </button>
+      <button class="small" data-testid="layers-open" @click="layerDialogOpen = true">
+        {{ $t('layers.title') }} {{ record.layers.size || '' }}
+      </button>
+    </header>
+    <TrackPanel v-if="trackOpen" v-model="track" />
+    <form v-else class="from" @submit.prevent="setTypedOrigin">
+      <p>
+        <span class="dim">{{ $t('plot.from') }}</span> <b data-testid="plot-from">{{ map.from?.name
+          ?? $t('plot.nowhere') }}</b> <button
+          v-if="map.chosen" type="button" class="plain small" :aria-label="$t('ui.remove')"
+          @click="map.chosen = swapped = undefined"
+        >✕</button> <button
+          v-if="swapped && map.chosen && !map.chosen.id" type="button" class="small"
+          data-testid="plot-swap" @click="swap"
+        >
+          {{ $t('plot.swap', { place: inWords(swapped) }) }}
         </button>
-        <button class="small" data-testid="layers-open" @click="layerDialogOpen = true">
-          {{ $t('layers.title') }} {{ record.layers.size || '' }}
-        </button>
-      </header>
-      <TrackPanel v-if="trackOpen" v-model="track" />
-      <form v-else class="from" @submit.prevent="setTypedOrigin">
-        <p>
-          <span class="dim">{{ $t('plot.from') }}</span> <b data-testid="plot-from">{{ map.from?.name
-            ?? $t('plot.nowhere') }}</b> <button
-            v-if="map.chosen" type="button" class="plain small" :aria-label="$t('ui.remove')"
-            @click="map.chosen = swapped = undefined"
-          >✕</button> <button
-            v-if="swapped && map.chosen && !map.chosen.id" type="button" class="small"
-            data-testid="plot-swap" @click="swap"
-          >
-            {{ $t('plot.swap', { place: inWords(swapped) }) }}
-          </button>
-        </p>
-        <div class="row">
-          <input v-model="typed" class="grow" list="plot-names" :placeholder="$t('plot.from_hint')" data-testid="plot-origin" @input="error = ''" />
-          <button>{{ $t('plot.measure') }}</button>
-        </div>
-        <select v-model="datum" :aria-label="$t('layers.datum')">
-          <option v-for="d in datums" :key="d" :value="d">{{ $t(`map.datum.${d}`) }}</option>
-        </select>
-        <NameList id="plot-names" :typed="typed" :rows="named" :value="(p) => p.name" />
-        <small :class="error ? 'bad' : 'dim'">{{ error || $t('plot.how') }}</small>
-      </form>
-      <form v-if="pickedPlace" class="row enter" @submit.prevent="saveFix">
-        <UnitField v-model="unit" class="grow" :placeholder="$t('plot.is_here')" data-testid="plot-who" />
-        <button data-testid="plot-enter" :disabled="!unit">{{ $t('plot.enter') }}</button>
-      </form>
-      <div ref="list" class="scroll grow" @keydown="moveFocus">
-        <LongList ref="longList" v-slot="{ row: p }" :rows="map.points" :by="(p) => p.id" :height="52">
-          <article
-            :class="{ on: map.selected === p.id, alert: p.alert?.state === 'raised' }" :data-point="p.id"
-            :data-testid="`point-${p.id}`"
-          >
-            <button class="line plain" :aria-expanded="map.selected === p.id" @click="toggle(p)">
-              <b class="ellipsis"><Icon v-if="p.alert" name="siren" /> {{ p.name }} <HomeSite :number="p.unit" /></b>
-              <b class="far">{{ p.way ? distance(p.way.metres) : '' }}</b>
-              <span class="age" :class="p.alert ? 'dim' : ageOf(now - p.time)">
-                {{ p.alert && !ofZone(p.alert) ? $t('plot.alerted', { t: span(now - p.time) }) : ago(now - p.time) }}
-              </span>
-              <span class="dim far">{{ heading(p) }}</span>
-            </button>
-            <div v-if="map.selected === p.id" class="more">
-              <UnitPictures :unit="p.unit" />
-              <p>
-                {{ coordinates(p.at) }}<template v-if="p.fix?.accuracy_m"> ± {{ distance(p.fix.accuracy_m) }}</template> · {{ stamp(p.time) }}<template
-                  v-if="p.fix?.exercise"
-                > · {{ $t('exercise.mark', { name: p.fix.exercise }) }}</template>
-                <template v-if="p.alert?.text"> · {{ p.alert.text }}</template>
-              </p>
-              <div class="row">
-                <button class="small" data-testid="measure-here" @click="measureFrom(p)">{{ $t('plot.measure_here') }}</button>
-                <button class="small primary" @click="card.open(p.unit)">{{ $t('people.reach') }}</button>
-              </div>
-            </div>
-          </article>
-        </LongList>
-        <p v-if="!map.points.length" class="empty">{{ $t('plot.none') }}</p>
+      </p>
+      <div class="row">
+        <input v-model="typed" class="grow" list="plot-names" :placeholder="$t('plot.from_hint')" data-testid="plot-origin" @input="error = ''" />
+        <button>{{ $t('plot.measure') }}</button>
       </div>
-      <LayerDialog v-if="layerDialogOpen" @close="layerDialogOpen = false" />
-    </template>
-  </DeskMap>
+      <select v-model="datum" :aria-label="$t('layers.datum')">
+        <option v-for="d in datums" :key="d" :value="d">{{ $t(`map.datum.${d}`) }}</option>
+      </select>
+      <NameList id="plot-names" :typed="typed" :rows="named" :value="(p) => p.name" />
+      <small :class="error ? 'bad' : 'dim'">{{ error || $t('plot.how') }}</small>
+    </form>
+    <form v-if="pickedPlace" class="row enter" @submit.prevent="saveFix">
+      <UnitField v-model="unit" class="grow" :placeholder="$t('plot.is_here')" data-testid="plot-who" />
+      <button data-testid="plot-enter" :disabled="!unit">{{ $t('plot.enter') }}</button>
+    </form>
+    <div ref="list" class="scroll grow" @keydown="moveFocus">
+      <LongList ref="longList" v-slot="{ row: p }" :rows="map.points" :by="(p) => p.id" :height="52">
+        <article
+          :class="{ on: map.selected === p.id, alert: p.alert?.state === 'raised' }" :data-point="p.id"
+          :data-testid="`point-${p.id}`"
+        >
+          <button class="line plain" :aria-expanded="map.selected === p.id" @click="toggle(p)">
+            <b class="ellipsis"><Icon v-if="p.alert" name="siren" /> {{ p.name }} <HomeSite :number="p.unit" /></b>
+            <b class="far">{{ p.way ? distance(p.way.metres) : '' }}</b>
+            <span class="age" :class="p.alert ? 'dim' : ageOf(now - p.time)">
+              {{ p.alert && !ofZone(p.alert) ? $t('plot.alerted', { t: span(now - p.time) }) : ago(now - p.time) }}
+            </span>
+            <span class="dim far">{{ heading(p) }}</span>
+          </button>
+          <div v-if="map.selected === p.id" class="more">
+            <UnitPictures :unit="p.unit" />
+            <p>
+              {{ coordinates(p.at) }}<template v-if="p.fix?.accuracy_m"> ± {{ distance(p.fix.accuracy_m) }}</template> · {{ stamp(p.time) }}<template
+                v-if="p.fix?.exercise"
+              > · {{ $t('exercise.mark', { name: p.fix.exercise }) }}</template>
+              <template v-if="p.alert?.text"> · {{ p.alert.text }}</template>
+            </p>
+            <div class="row">
+              <button class="small" data-testid="measure-here" @click="measureFrom(p)">{{ $t('plot.measure_here') }}</button>
+              <button class="small primary" @click="card.open(p.unit)">{{ $t('people.reach') }}</button>
+            </div>
+          </div>
+        </article>
+      </LongList>
+      <p v-if="!map.points.length" class="empty">{{ $t('plot.none') }}</p>
+    </div>
+    <LayerDialog v-if="layerDialogOpen" @close="layerDialogOpen = false" />
+  </section>
 </template>
 
 <style scoped>
-.plot.with-side { height: 100%; grid-template-columns: minmax(0, 1fr) minmax(19rem, 24%); }
-.plot :deep(.beside) { order: 1; border-left: 1px solid var(--line); } .plot :deep(.usual) { gap: .5rem; padding: .7rem; }
+.positions { flex: 1; display: flex; flex-direction: column; gap: .5rem; min-height: 0; padding: .7rem; }
 .from { display: grid; grid-template-columns: minmax(0, 1fr); gap: .3rem; border-bottom: 1px solid var(--line); padding-bottom: .5rem; }
 .from p { margin: 0; font-size: 1.05rem; } .from input { min-width: 0; }
 .enter { flex-wrap: nowrap; } .enter input { min-width: 0; } .enter { border-bottom: 1px solid var(--line); padding-bottom: .5rem; }
