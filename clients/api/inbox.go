@@ -40,7 +40,8 @@ func (s *inboxRoutes) listInbox(r *http.Request) (page[wire.InboxItem], error) {
 func inboxItemOf(it inbox.Item) wire.InboxItem {
 	x := wire.InboxItem{Kind: it.Kind.String(), ID: it.ID, Order: it.Order, Text: it.Text, Level: it.Level,
 		Exercise: it.Exercise, At: it.At, From: it.From, Sender: it.Sender, Group: it.Group, Recipient: it.Recipient,
-		Confirm: it.Confirm, Confirmed: it.Confirmed, Waits: it.Waits, MoreLater: it.MoreLater, LeftOut: it.LeftOut,
+		Confirm: it.Confirm, Confirmed: it.Confirmed, Waits: it.Waits, HadOrder: it.HadOrder,
+		MoreLater: it.MoreLater, LeftOut: it.LeftOut,
 		Message: it.Message, Notice: (*wire.OwnNotice)(it.Notice), Alert: it.Alert}
 	for _, l := range it.Later {
 		x.Later = append(x.Later, wire.LaterText{ID: l.ID, Order: l.Order, At: l.At, Text: l.Text, Groups: l.Groups})

@@ -24,6 +24,7 @@ type InboxItem struct {
 	Confirm   bool `json:"confirm"`             // it waits for the caller's confirmation
 	Confirmed bool `json:"confirmed,omitempty"` // the caller has confirmed it, and it still stands
 	Waits     bool `json:"waits,omitempty"`     // the caller hasn't got, read or confirmed it
+	HadOrder  bool `json:"had_order,omitempty"` // it calls off an order that has reached the caller
 
 	Later     []LaterText `json:"later,omitempty"`      // the newest five that may have overtaken it, the oldest first
 	MoreLater bool        `json:"more_later,omitempty"` // there are more of those

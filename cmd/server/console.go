@@ -6,6 +6,7 @@ import (
 	"crypto/tls"
 	"net"
 	"slices"
+	"strconv"
 	"strings"
 
 	"golang.org/x/sync/errgroup"
@@ -69,6 +70,15 @@ func (c *console) consoleURL() string {
 	return "https://" + strings.ToLower(strings.TrimSuffix(address, ":443"))
 }
 
+// answersAt is false for the machine's other addresses if the console is bound to one. A phone's QR code mustn't name them.
+func (c *console) answersAt(host, port string) bool {
+	bound, isTCP := c.listener.Addr().(*net.TCPAddr)
+	if !isTCP || bound.IP.IsUnspecified() || port != strconv.Itoa(bound.Port) || host == bound.IP.String() {
+		return true
+	}
+	return !slices.Contains(datadir.OwnAddresses(), host) || slices.Contains(datadir.ConsoleHosts(c.cfg), host)
+}
+
 // ownOrigins returns the URLs at which this node's console can be opened: all names in its certificate, at
 // the port where it listens and at the port that it announces.
 func (c *console) ownOrigins() (list []string) {
@@ -89,6 +99,9 @@ func (c *console) ownOrigins() (list []string) {
 	list = append(list, c.consoleURL())
 	for _, name := range names {
 		for _, port := range ports {
+			if !c.answersAt(name, port) {
+				continue
+			}
 			origin := "https://" + strings.TrimSuffix(net.JoinHostPort(strings.ToLower(name), port), ":443")
 			if !slices.Contains(list, origin) {
 				list = append(list, origin)

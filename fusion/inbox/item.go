@@ -46,6 +46,7 @@ type Item struct {
 	GroupNames []string        // the names of those that the person may see
 
 	Waits     bool // the person hasn't got it, or hasn't confirmed it
+	HadOrder  bool // it calls off an order that has reached the person
 	Urgent    bool // a device sounds for it
 	Confirm   bool // it waits for the person's confirmation
 	Confirmed bool

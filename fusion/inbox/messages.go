@@ -133,8 +133,9 @@ func (s *survey) heededItems() []Item {
 			continue
 		}
 		it := s.message(m)
+		it.HadOrder = s.hadItsOrder(m)
 		// An old message stays open only if it needs a confirmation, calls off an order that the person got, or isOwed.
-		isOpen := it.Waits && (it.Confirm || !s.isOld(it) || s.hadItsOrder(m) || s.isOwed(m))
+		isOpen := it.Waits && (it.Confirm || !s.isOld(it) || it.HadOrder || s.isOwed(m))
 		if it.Kind == Order {
 			isOpen = !settled[it.Order] && s.stands(&it)
 			settled[it.Order] = true

@@ -21,6 +21,8 @@ type lister struct {
 	people      []resident // as read at readAt
 	readAt      time.Time
 	lastFailure string
+
+	peopleOutdated bool // the address book has changed since readAt
 }
 
 // listing is an open notice as the lister knows it.
@@ -33,6 +35,7 @@ type listing struct {
 	ofRoster   bool                     // it names duties, which a change of shift gives to others
 	rules      []state.CallRule
 	firstSeen  time.Time
+	outdated   bool // the address book has changed since listedAt
 
 	word       countysWord // as at the last listing
 	leavesSome bool        // the last listing has left people to the county
@@ -40,8 +43,11 @@ type listing struct {
 	comparing  pace
 }
 
-// relistEvery is how soon a warning finds people who have entered its area, or the address book.
+// relistEvery is how soon a warning finds people who have entered its area.
 const relistEvery = time.Minute
+
+// relistPause is how soon it finds those who have entered the address book. A crowd that enrols shares one listing.
+const relistPause = 5 * time.Second
 
 // peopleTTL is how long the site's people are cached.
 const peopleTTL = relistEvery / 2
@@ -66,6 +72,10 @@ func (l *lister) step(ctx context.Context) error {
 		if entry, err = l.next(v); entry == nil || err != nil {
 			return err
 		}
+		if entry.outdated && l.peopleOutdated {
+			l.people = nil
+		}
+		entry.outdated = false
 		unlisted, err = l.choose(v, entry)
 		return err
 	})
@@ -90,6 +100,12 @@ func (l *lister) step(ctx context.Context) error {
 
 // next returns the notice to list now, or nil.
 func (l *lister) next(v *state.View) (*listing, error) {
+	if l.peopleChanged.Swap(false) {
+		l.peopleOutdated = true
+		for _, entry := range l.known {
+			entry.outdated = true
+		}
+	}
 	ids, err := v.OpenNotices()
 	open := make(map[fusion.ID]*listing, len(ids))
 	for i := 0; i < len(ids) && err == nil; i++ {
@@ -138,7 +154,8 @@ func (x *listing) due(s *Sender) bool {
 		return true
 	}
 	mayGrow := x.leavesSome || ((n.Kind.Warns() || x.ofOrder || x.ofRoster) && !n.Elsewhere)
-	return mayGrow && time.Since(x.listedAt) >= relistEvery
+	age := time.Since(x.listedAt)
+	return mayGrow && (age >= relistEvery || (x.outdated && age >= relistPause))
 }
 
 // choose returns the people who are missing on a notice's list, or have a new duty: first those who must
@@ -192,7 +209,7 @@ func (l *lister) readPeople(v *state.View, entry *listing) (err error) {
 	if l.people, err = residentsAndGuests(v); err != nil {
 		return err
 	}
-	l.readAt = time.Now()
+	l.readAt, l.peopleOutdated = time.Now(), false
 	for _, other := range l.known {
 		other.peopleRead = true
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/warning"
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
@@ -131,6 +132,21 @@ func TestACallOffQuotesItsOrderToThoseWhomItsCallListHasTexted(t *testing.T) {
 		s.runUntil(20 * time.Minute)
 		if calls = s.callsSaying(texted, "已解除"); !strings.Contains(calls[len(calls)-1].text, notify.OrderStands) {
 			t.Errorf("a new order stands, and the calls are %+v", calls)
+		}
+	})
+}
+
+func TestANewcomerGetsTheWarningInForceWithinSeconds(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newCounty(t)
+		s.addPerson(state.Contact{Unit: 10010})
+		s.start("a", "sms")
+		id := s.warn(warning.Red)
+		s.runUntil(10 * time.Second)
+		s.addPerson(state.Contact{Unit: 10011})
+		s.runUntil(17 * time.Second)
+		if r := s.recipient(id, 10011); r.Sent.At == 0 {
+			t.Errorf("the newcomer is %+v", r)
 		}
 	})
 }

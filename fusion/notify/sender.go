@@ -66,6 +66,8 @@ type Sender struct {
 	wakeLister   chan struct{}
 	stale        atomic.Bool // a notice itself or the set of field terminals has changed
 
+	peopleChanged atomic.Bool // since the lister has last looked
+
 	lackLines  atomic.Bool
 	dueOutside atomic.Int32
 	callLimit  int // for this round's claims, so that two nodes don't both take the last free line
@@ -121,6 +123,7 @@ func (s *Sender) texters() []Texter { return *s.texterList.Load() }
 func (s *Sender) Follow(e state.Event) {
 	if e.Type == "unit" || e.Type == "contact" {
 		s.numbers.stale.Store(true)
+		s.peopleChanged.Store(true)
 	}
 	switch x := e.Data.(type) {
 	case state.Notice, state.Peer:

@@ -88,7 +88,9 @@ export function urgent(known: Known, unit: Num, now: number): Urgent[] {
     const item = open.find((x) => x.id === m.id)
     const came = hereSince(m.at, m.came)
     if (signed(m.id) || !(item ? item.waits : isRecent(came)) || exerciseOver?.(m)) continue
-    if (came < since - LOOKBACK_MS && !m.to.includes(unit) && !item?.order) continue
+    // A call-off from before the enrolment matters only to somebody who had its order, on an earlier phone.
+    const isHistory = m.calls_off ? came < since && !item?.had_order : came < since - LOOKBACK_MS && !item?.order
+    if (isHistory && !m.to.includes(unit)) continue
     const read = receipts.get(m.id)?.state === 'read'
     if (m.sign || (flash.includes(m.precedence) && !read)) {
       out.push({

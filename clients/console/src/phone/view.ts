@@ -29,8 +29,13 @@ export const useView = defineStore('phone-view', () => {
   watch(chat, radio.lend, { flush: 'sync' })
 
   // Without an entry in the history, the phone's own back key would close the page.
-  const addEntry = () => { if (nested.value && history.state !== 'nested') history.pushState('nested', '') }
-  watch(nested, addEntry)
-  window.addEventListener('popstate', () => { back(); addEntry() })
+  const isCovered = () => nested.value || !!sheet.value
+  const addEntry = () => { if (isCovered() && history.state !== 'nested') history.pushState('nested', '') }
+  watch(isCovered, addEntry)
+  window.addEventListener('popstate', () => {
+    if (sheet.value) sheet.value = ''
+    else back()
+    addEntry()
+  })
   return { tab, chat, filming, sheet, shown, nested, go, back }
 })

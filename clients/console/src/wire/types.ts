@@ -1701,6 +1701,7 @@ export interface InboxItem {
   confirm: boolean
   confirmed?: boolean
   waits?: boolean
+  had_order?: boolean
   later?: LaterText[]
   more_later?: boolean
   left_out?: number

@@ -62,3 +62,25 @@ it('opens without a network, and sends what was written there once, also after i
   await waitForOutbox(page, 0)
   expect(receipts.filter(([, state]) => state === 'confirmed')).toEqual([[rain.id, 'confirmed']])
 }, 240000)
+
+it('keeps its tabs on a small screen, and lets a tap on "need help" be undone', async () => {
+  data.messages.length = 0
+  await site.close()
+  site = new Mock('dist')
+  const phone = await browser.newContext({ viewport: { width: 360, height: 560 }, isMobile: true, hasTouch: true })
+  phone.setDefaultTimeout(120000)
+  const page = await phone.newPage()
+  await page.goto(`${await site.listen()}/m#${CODE}`)
+  await page.getByTestId('enrol-name').fill('李强')
+  await page.getByTestId('enrol-go').tap()
+  await page.locator('[data-testid=media-state][data-connected=true]').waitFor()
+  const tabsEnd = () => page.getByTestId('tab-write').evaluate((tab) => Math.floor(tab.getBoundingClientRect().bottom))
+  expect(await tabsEnd()).toBeLessThanOrEqual(560)
+
+  warn(site, { answers: {} })
+  await page.getByTestId('answer-help').tap()
+  await page.getByTestId('own-warning').getByTestId('undo').waitFor()
+  await page.getByTestId('confirm').tap()
+  await page.getByTestId('own-warning').waitFor({ state: 'detached' })
+  expect(await tabsEnd()).toBeLessThanOrEqual(560)
+}, 240000)

@@ -1,5 +1,6 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { expect, it, vi } from 'vitest'
+import { nextTick } from 'vue'
 import { useChats } from '../../src/phone/chat/store'
 import { useCompose } from '../../src/phone/compose'
 import { useFeed } from '../../src/phone/feed'
@@ -90,4 +91,19 @@ it('keeps text that is typed while a report is being stored', async () => {
   expect(compose.text).toBe('两人受伤')
   await compose.report('灾情')
   expect(compose.text).toBe('')
+})
+
+it("closes a sheet by the phone's back key, and then the conversation", async () => {
+  openPhone()
+  const view = useView()
+  const back = () => {
+    history.replaceState(null, '')
+    window.dispatchEvent(new PopStateEvent('popstate'))
+    return [view.sheet, view.chat]
+  }
+  view.sheet = 'groups'
+  await nextTick()
+  expect(history.state).toBe('nested')
+  view.chat = 10002
+  expect([back(), back()]).toEqual([['', 10002], ['', undefined]])
 })

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { laterTexts, notAsked, standingOrders, type Held } from '../../src/phone/open'
-import type { Urgent } from '../../src/phone/urgent'
+import { urgent, type Urgent } from '../../src/phone/urgent'
 import type { InboxItem, Message } from '../../src/wire/types'
 
 const ME = 10001
@@ -36,4 +36,12 @@ it("keeps a latecomer's order standing until its call-off comes", () => {
   const items = [{ id: 'a', order: 'o', text: '撤离', at: 1, confirmed: true }]
   const standing = (...messages: Message[]) => standingOrders(held(messages, items), ME, 9).map((x) => x.text)
   expect([standing(), standing(flash(2, '解除', { calls_off: 'o' }))]).toEqual([['撤离'], []])
+})
+
+it('asks a new phone to confirm a call-off only if its owner had the order', () => {
+  const asks = (since: number, item: Partial<InboxItem>) => urgent({
+    orders: [], alerts: [], messages: [flash(2, '解除', { calls_off: 'o', sign: true })], receipts: new Map(),
+    done: new Set(), since, open: [{ id: 'm2', waits: true, ...item } as InboxItem],
+  }, ME, 9).length
+  expect([asks(1, {}), asks(5, {}), asks(5, { had_order: true })]).toEqual([1, 0, 1])
 })
