@@ -250,7 +250,7 @@ type SiteTally struct {
 	// Cause says why the notice has ended at a site below.
 	Cause NoticeEnd `json:"cause,omitempty" cbor:"6,keyasint,omitempty"`
 	// Twins counts a township's recipients whom its county lists too. Only the township's own counts include them.
-	Twins Tally `json:"twins,omitzero" cbor:"7,keyasint,omitzero"`
+	Twins Tally `json:"twins,omitzero" cbor:"20,keyasint,omitzero"`
 }
 
 // PlaceTally counts the recipients in one division.

@@ -46,7 +46,7 @@ var opFieldsSince = map[string]uint32{
 	"op 181":       state.ClusterVersion,
 	"op 182":       state.ClusterVersion,
 	"op 183":       state.ClusterVersion,
-	"op 61 2 7":    state.ClusterVersion,
+	"op 61 2 20":   state.ClusterVersion,
 	"op 61 3 29":   state.ClusterVersion, // this and the next three are never sent: see forSitesAbove
 	"op 61 3 30":   state.ClusterVersion,
 	"op 63 2 29":   state.ClusterVersion,
