@@ -1,11 +1,11 @@
 import { defineStore } from 'pinia'
 import { computed, ref } from 'vue'
 import { useDrafts } from '../ui/drafts'
-import { sendHeld } from '../ui/undo'
 import { grown as backoff } from '../wire/again'
 import { WireError, get, post, whenLoggedOut } from '../wire/http'
 import { nodes } from '../wire/nodes'
 import type { LoginReply, Me, RenewReply, SiteInfo, TokenReply } from '../wire/types'
+import { beforeLogOut } from './leaving'
 
 export type Phase = 'loading' | 'login' | 'password' | 'ready'
 export type Right = Me['rights'][number]
@@ -104,7 +104,7 @@ export const useSession = defineStore('session', () => {
   async function probe(): Promise<void> { try { await get<Me>('/me') } catch { /* reported by whoever needs the link */ } }
 
   async function logout(): Promise<void> {
-    await sendHeld()
+    await Promise.all([...beforeLogOut].map((work) => work()))
     try { await post('/logout') } finally { out(''); drafts.dropAll() }
   }
 

@@ -1,5 +1,6 @@
 import { shallowReactive } from 'vue'
 import { i18n } from '../i18n'
+import { beforeLogOut } from '../session/leaving'
 import { WireError, post, postAtExit } from '../wire/http'
 import { newID } from '../wire/id'
 import { ask } from './ask'
@@ -96,7 +97,9 @@ export function holdClicksOf(user: string): () => void {
     x.timer = setTimeout(() => { if (localStorage.getItem(key)) void deliver(x); else forget(x) }, wait)
   }
   window.addEventListener('pagehide', sendAtExit)
+  beforeLogOut.add(sendHeld)
   return () => {
+    beforeLogOut.delete(sendHeld)
     window.removeEventListener('pagehide', sendAtExit)
     held.forEach(endUndo)
     held.clear()
