@@ -3,6 +3,7 @@ import { defineConfig } from 'vitest/config'
 import { target } from './build/browsers.ts'
 import { leanVue } from './build/lean.ts'
 import { earlyPaint } from './build/paint.ts'
+import { reasons } from './build/reasons.ts'
 import { sources } from './build/sources.ts'
 import { orderedStyles } from './build/styles.ts'
 import { viewer } from './build/viewer.ts'
@@ -30,7 +31,7 @@ const compiling = {
 
 // The server's content security policy allows no inline script and no eval, so nothing may be inlined.
 export default defineConfig({
-  plugins: [vue(), leanVue(), sources(), orderedStyles(), earlyPaint(), viewer(compiling)],
+  plugins: [vue(), leanVue(), reasons(), sources(), orderedStyles(), earlyPaint(), viewer(compiling)],
   ...compiling,
   build: {
     target, assetsInlineLimit: 0, modulePreload: { polyfill: false }, chunkSizeWarningLimit: 1500, emptyOutDir: true, sourcemap: false,

@@ -90,8 +90,8 @@ func (l language) guide(id string) (guide, bool) {
 // languageOf chooses Chinese unless the user asked for English, or the browser knows no Chinese.
 func languageOf(r *http.Request) string {
 	asked, accepted := r.URL.Query().Get("lang"), r.Header.Get("Accept-Language")
-	englishBrowser := strings.Contains(accepted, "en") && !strings.Contains(accepted, "zh")
-	if asked == "en" || (asked != "zh" && englishBrowser) {
+	lacksChinese := accepted != "" && accepted != "*" && !strings.Contains(accepted, "zh")
+	if asked == "en" || (asked != "zh" && lacksChinese) {
 		return "en"
 	}
 	return "zh"

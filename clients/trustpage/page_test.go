@@ -95,6 +95,7 @@ func TestChineseIsForEverybodyWhoReadsIt(t *testing.T) {
 	h := newPage(t).Alone()
 	for _, c := range []struct{ query, accepted, want string }{
 		{"", "", "zh"}, {"", "en-US,en;q=0.9,zh;q=0.8", "zh"}, {"", "en-GB", "en"}, {"?lang=zh", "en-GB", "zh"}, {"?lang=en", "zh-CN", "en"},
+		{"", "ja", "en"}, {"", "de-DE,de;q=0.9", "en"}, {"", "*", "zh"},
 	} {
 		if page := get(h, "http://site.example/"+c.query, "Accept-Language",
 			c.accepted).Body.String(); !strings.Contains(page, `data-lang="`+c.want+`"`) {

@@ -10,6 +10,7 @@ import LoginPage from './frame/LoginPage.vue'
 import PasswordPage from './security/PasswordPage.vue'
 import { keepPage } from './ui/drop'
 import { useEvent } from './ui/element'
+import { explain } from './ui/fault'
 import { keepFocus } from './ui/focus'
 import { placeOf } from './frame/pagekeys'
 import Toasts from './ui/Toasts.vue'
@@ -49,7 +50,7 @@ useEvent('keydown', (e) => {
   if (e.code === 'KeyK' && (e.ctrlKey || e.metaKey) && ready.value) { e.preventDefault(); ui.search = !ui.search }
 })
 onMounted(useMap().atlas.warmUp)
-onMounted(() => session.resume().catch((e: unknown) => { startupError.value = String(e) }))
+onMounted(() => session.resume().catch((e: unknown) => { startupError.value = explain(e) }))
 watch(ready, (on) => (on ? desk.start() : desk.stop()), { immediate: true })
 watch(() => settings.locale, (locale) => showIn(locale, 'window.desk'), { immediate: true })
 </script>

@@ -1,5 +1,5 @@
 // Package reference has only tests. They write the manual's pages of commands, roles, metrics and problems from
-// the code, and fail when a page is stale:
+// the code, and the list of refusals' reasons for which the console needs texts. They fail when one is stale:
 //
 //	go test ./testbed/check/reference -update
 //

@@ -17,8 +17,14 @@ var update = flag.Bool("update", false, "write the manual's generated pages anew
 // checkPage fails if a page of the manual's reference doesn't have this text. With -update it writes the page.
 func checkPage(t *testing.T, name, text string) {
 	t.Helper()
-	file := root + "cmd/guantong/manual/reference/" + name
-	text = "<!-- Generated from the code. Don't edit it; run: " + updateCommand + " -->\n\n" + text
+	notice := "<!-- Generated from the code. Don't edit it; run: " + updateCommand + " -->\n\n"
+	checkFile(t, "cmd/guantong/manual/reference/"+name, notice+text)
+}
+
+// checkFile does the same for any file, named from the repository's root.
+func checkFile(t *testing.T, name, text string) {
+	t.Helper()
+	file := root + name
 	if *update {
 		if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
 			t.Fatal(err)

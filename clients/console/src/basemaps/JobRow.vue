@@ -2,7 +2,8 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { ask } from '../ui/ask'
-import { attempt } from '../ui/fault'
+import { attempt, reasonText } from '../ui/fault'
+import TechnicalDetail from '../ui/TechnicalDetail.vue'
 import { octets } from '../ui/time'
 import { del, post, query } from '../wire/http'
 import type { MapJob } from '../wire/types'
@@ -57,11 +58,9 @@ async function remove(): Promise<void> {
       </div>
     </div>
     <div v-if="job.reason" class="bad" role="alert">
-      {{ $te(`reason.${job.reason}`) ? $t(`reason.${job.reason}`) : job.reason }}
+      {{ reasonText(job.reason) }}
       <small v-if="job.reason === 'map_elsewhere' && job.bounds" class="dim">{{ boundsText(job.bounds) }}</small>
-      <details v-else-if="job.detail" class="dim">
-        <summary>{{ $t('ui.technical_detail') }}</summary>{{ job.detail }}
-      </details>
+      <TechnicalDetail v-else class="dim" :text="job.detail" folded />
     </div>
     <progress v-else :value="job.done" :max="job.total" :aria-label="job.label.name"></progress>
     <small v-if="unattended && !elsewhere" class="dim">{{ $t('basemaps.choose_again') }}</small>

@@ -1,4 +1,5 @@
 <script setup lang="ts">
+import { reasonText } from '../ui/fault'
 import type { NodeState } from './status'
 
 defineProps<{ states: NodeState[] }>()
@@ -11,7 +12,7 @@ const TONES: Record<NodeState['state'], string> = {
 <template>
   <div v-for="s in states" :key="s.node" :class="TONES[s.state]">
     {{ s.node }} · {{ $t(`basemaps.at.${s.state}`, { percent: s.percent }) }}
-    <small v-if="s.reason">{{ $te(`reason.${s.reason}`) ? $t(`reason.${s.reason}`) : s.reason }}</small>
+    <small v-if="s.reason">{{ reasonText(s.reason) }}</small>
     <small v-if="s.words" class="dim">{{ s.words }}</small>
   </div>
 </template>

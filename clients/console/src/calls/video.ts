@@ -26,7 +26,7 @@ export function sentNote({ video: v, away }: CallInfo): VideoNote {
   if (!v?.shown) return { text: t('calls.video.none_sent'), warns: false }
   const [name, how] = [sourceName(v.shown), away === 'silent' ? 'silent' : v.sending || 'not_yet']
   if (SENT.includes(how)) return { text: t(`calls.video.sending.${how}`, { name }), warns: how !== 'moving' }
-  const why = te(`calls.video.why.${how}`) ? t(`calls.video.why.${how}`) : t('calls.video.why.other', { why: how })
+  const why = te(`calls.video.why.${how}`) ? t(`calls.video.why.${how}`) : t('calls.video.why.other')
   return { text: t('calls.video.not_sent', { name, why }), warns: true }
 }
 

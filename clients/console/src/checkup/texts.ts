@@ -10,7 +10,7 @@ export const zh = {
     confirm: '人工核实', note: '对方是谁，如何确认的', save: '记为合格',
     scope: '只有对方确认的项目才算合格。应急广播、预警接口和摄像机不在本表之内。',
     signs: { checker: '检查人：', head: '负责人：', date: '日期：' },
-    link_error: '{bearer}最近一次出错（{node}，{at}）：{error}',
+    link_error: '{bearer}最近一次出错（{node}，{at}）：',
   },
   action: { checkup_begin: '开始汛前检查', checkup_stop: '中止汛前检查', checkup_confirm: '人工核实检查项目' },
   reason: {
@@ -36,7 +36,7 @@ export const en: typeof zh = {
     confirm: 'Confirm', note: 'Who confirmed it, and how', save: 'Mark as passed',
     scope: "A line passes only if the other end has said so. Broadcast, warning feeds and cameras aren't tested.",
     signs: { checker: 'Checked by:', head: 'Approved by:', date: 'Date:' },
-    link_error: 'Last error of {bearer} ({node}, {at}): {error}',
+    link_error: 'Last error of {bearer} ({node}, {at}):',
   },
   action: { checkup_begin: 'begin a checkup', checkup_stop: 'stop a checkup', checkup_confirm: 'confirm a probe' },
   reason: {

@@ -6,12 +6,14 @@ import { inWords, reachWords } from '../delivery/summary'
 import { i18n } from '../i18n'
 import { confirmed, groupsOf, how, missing, totalsOf } from '../groups/orders'
 import { levelText, overdueText } from '../ledger/lines'
+import { withTwins } from '../messages/own'
 import { textOf } from '../messages/text'
 import { isTakenAtDesk } from '../record/inbox'
 import { useRecord } from '../record/store'
 import { nameWithSite } from '../sites/person'
 import { clock, day, span, stamp } from '../ui/time'
 import { cameLate, minute, word } from '../warnings/words'
+import { callOffNote, systemNotes } from './note_texts'
 import type {
   Alert, AlertState, CallRecord, Entry, Handover, IncidentChange, IncidentInfo, IncidentThing, ItemKind, LoggedNotice, Message,
   Receipt, RollCall, RollEntry, ShiftLog, Shortfall,
@@ -115,7 +117,7 @@ function alertText(a: Alert): string {
   const words = alertWords.value
   return [
     ...(ofZone(a) || a.carries ? [a.carries && senderName(a), a.text] : [
-      nameWithSite(a.unit), a.text, a.presses && words.presses(a.presses),
+      nameWithSite(a.unit), a.text && textOf({ text: a.text }), a.presses && words.presses(a.presses),
       firstPress(a) !== a.raised && words.first(clock(firstPress(a))),
     ]),
     a.state === 'raised' && t('alerts.state.raised'),
@@ -222,8 +224,15 @@ function entryText(e: Entry): string {
       ]
       return `${e.text} · ${what.filter(Boolean).join('，') || t('duty.renamed')}`
     }
-    default: return e.text
+    default: return noteText(e)
   }
+}
+
+/** Our own notes are in the reader's language. The note of a call-off has the time that its order names. */
+function noteText(e: Entry): string {
+  if (e.by === 'system') return withTwins(e.text, systemNotes)
+  const callsOff = [...useRecord().rollcalls.values()].some((r) => r.called_off === e.at)
+  return callsOff ? withTwins(e.text, callOffNote) : e.text
 }
 
 export function kindName(kind: string): string {

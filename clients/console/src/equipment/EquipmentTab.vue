@@ -3,6 +3,7 @@ import { computed, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import FaultCause from '../gateways/FaultCause.vue'
 import { faultName } from '../gateways/why'
+import FileMistakes from '../refusals/FileMistakes.vue'
 import { ask } from '../ui/ask'
 import EmptyPanel from '../ui/EmptyPanel.vue'
 import { attempt } from '../ui/fault'
@@ -58,7 +59,9 @@ async function remove(x: Equipment): Promise<void> {
     <p v-if="failure" class="warn" role="status">{{ failure }}</p>
     <template v-for="n in failure ? [] : nodes" :key="n.node">
       <p v-if="n.away" class="warn" role="status">{{ $t('equipment.away', { node: n.node, why: n.away }) }}</p>
-      <p v-else-if="n.error" class="warn" role="status">{{ $t('equipment.refuses', { node: n.node, why: n.error }) }}</p>
+      <div v-else-if="n.error" class="warn" role="status">
+        {{ $t('equipment.refuses', { node: n.node }) }}<FileMistakes :complaints="n.error" />
+      </div>
       <p v-else-if="n.waiting" class="warn" role="status">{{ $t('equipment.waiting', { node: n.node, names: n.waiting.join(', ') }) }}</p>
     </template>
     <EmptyPanel v-if="loaded && !rows.length" icon="box">{{ $t('equipment.none') }}</EmptyPanel>

@@ -34,7 +34,7 @@ const somebodyTalks = computed(() => ptt.state !== 'granted'
   && floor.selected.map((talk) => floor.states.get(talk)).some((s) => s?.talker || s?.burst))
 function causeText(c: string): string {
   if (te(`cause.${c}`)) return t(`cause.${c}`)
-  return te(`reason.${c}`) ? t(`reason.${c}`) : t('cause.other', { c })
+  return te(`reason.${c}`) ? t(`reason.${c}`) : t('cause.other')
 }
 
 const headline = computed(() => {

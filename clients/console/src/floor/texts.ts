@@ -13,7 +13,7 @@ export const zh = {
     answer: { requesting: '申请中', granted: '已通', queued: '排队', denied: '未通' },
   },
   cause: {
-    other: '不能讲话（{c}）', nothing_selected: '请先选择通话组', no_answer: '服务器没有应答',
+    other: '现在不能讲话', nothing_selected: '请先选择通话组', no_answer: '服务器没有应答',
     link_lost: '与服务器的连接中断', media_down: '语音通道未接通', media_absent: '此服务器没有开通网页语音',
     mic_denied: '浏览器未允许使用话筒', mic_missing: '没有找到话筒', mic_lost: '话筒已断开',
     mic_unknown: '正在打开话筒…', mic_insecure: '本页不安全，不能用话筒',
@@ -52,7 +52,7 @@ export const en: typeof zh = {
   },
   cause: {
     not_joined: 'The selected group is not joined', group_gone: 'The group has expired or was deleted',
-    other: 'You cannot talk ({c})', nothing_selected: 'Select a group first', no_answer: 'The server isn’t responding',
+    other: 'You cannot talk now', nothing_selected: 'Select a group first', no_answer: 'The server isn’t responding',
     link_lost: 'Connection to the server lost', media_down: 'Voice is not connected',
     media_absent: 'This server has no speech for browsers', mic_denied: 'The browser does not allow the microphone',
     mic_missing: 'No microphone found', mic_lost: 'Microphone disconnected', mic_unknown: 'Opening the microphone…',

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import TechnicalDetail from '../ui/TechnicalDetail.vue'
 import { explainWhy } from './why'
 
 /** Says why a device fails. The Chinese page folds an English message away, for technicians. */
@@ -9,11 +10,9 @@ const cause = computed(() => explainWhy(message))
 
 <template>
   <div class="cause" data-testid="fault-cause">
-    <span :title="message">{{ cause.text }}</span>
-    <details v-if="cause.detail" :open="$i18n.locale === 'en'">
-      <summary>{{ $t('ui.technical_detail') }}</summary>{{ cause.detail }}
-    </details>
+    <span :title="$i18n.locale === 'en' ? message : undefined">{{ cause.text }}</span>
+    <TechnicalDetail :text="cause.detail" />
   </div>
 </template>
 
-<style scoped>.cause { overflow-wrap: anywhere; } summary { cursor: pointer; width: fit-content; }</style>
+<style scoped>.cause { overflow-wrap: anywhere; }</style>

@@ -1,4 +1,5 @@
 <script setup lang="ts">
+import FileMistakes from '../refusals/FileMistakes.vue'
 import { attempt } from '../ui/fault'
 import { stamp } from '../ui/time'
 import { useReload } from './reload'
@@ -15,10 +16,12 @@ const levels: Record<string, string> = { works: 'good', faulty: 'bad', untried: 
       <span class="dim">{{ $t('gateways.reload.hint') }}</span>
     </p>
     <div class="results" role="status" :tabindex="results.length ? 0 : undefined">
-      <p v-for="r in results" :key="r.node" :data-testid="`reload-${r.node}`">
+      <div v-for="r in results" :key="r.node" class="result" :data-testid="`reload-${r.node}`">
         <b>{{ r.node }}</b><span v-if="r.at" class="dim">{{ stamp(r.at) }}</span>
         <span v-if="r.unreached" class="bad">{{ $t('gateways.reload.unreached', { why: r.unreached }) }}</span>
-        <span v-else-if="r.error" class="bad error">{{ $t('gateways.reload.refused') }} {{ r.error }}</span>
+        <div v-else-if="r.error" class="bad">
+          {{ $t('gateways.reload.refused') }}<FileMistakes :complaints="r.error" />
+        </div>
         <span v-else-if="r.waiting" class="warn">
           {{ $t('gateways.reload.waiting', { names: r.waiting.join(', ') }) }}
         </span>
@@ -31,13 +34,13 @@ const levels: Record<string, string> = { works: 'good', faulty: 'bad', untried: 
           </template>
         </span>
         <span v-if="r.restart" class="warn">{{ $t('gateways.reload.restart', { keys: r.restart.join(', ') }) }}</span>
-      </p>
+      </div>
     </div>
   </section>
 </template>
 
 <style scoped>
-.results { max-height: 30vh; overflow: auto; } .results p { margin-top: .4rem; }
-p { margin: 0; display: flex; flex-wrap: wrap; gap: .2rem 1rem; align-items: baseline; }
-.error { white-space: pre-line; overflow-wrap: anywhere; }
+.results { max-height: 30vh; overflow: auto; } .result { margin-top: .4rem; }
+p { margin: 0; }
+p, .result { display: flex; flex-wrap: wrap; gap: .2rem 1rem; align-items: baseline; }
 </style>

@@ -12,7 +12,7 @@ import { isElsewhere } from '../sites/person'
 import { useLink } from '../session/link'
 import { useSession } from '../session/store'
 import { useStatus } from '../status/store'
-import { attempt } from '../ui/fault'
+import { attempt, reasonText } from '../ui/fault'
 import { now, span } from '../ui/time'
 import type { Group } from '../wire/types'
 import { useCard } from '../card/store'
@@ -27,7 +27,7 @@ import GroupDetails from './GroupDetails.vue'
  */
 const props = defineProps<{ group: Group; patching: boolean; chosen: boolean }>()
 const emit = defineEmits<{ choose: [] }>()
-const { t, te } = useI18n()
+const { t } = useI18n()
 const floor = useFloor()
 const record = useRecord()
 const session = useSession()
@@ -154,7 +154,7 @@ function selectOnly() { if (!props.patching) floor.select(talk.value, true, true
           {{ $t('groups.force_clear') }}
         </button>
       </template>
-      <span v-else-if="refused" class="warn">{{ te(`reason.${refused}`) ? t(`reason.${refused}`) : refused }}</span>
+      <span v-else-if="refused" class="warn">{{ reasonText(refused) }}</span>
       <span v-else-if="!state" :class="use.listen && !link.up ? 'warn' : 'dim'">{{ notJoinedText }}</span>
     </div>
     <div class="row more">

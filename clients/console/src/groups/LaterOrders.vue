@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import { textOf } from '../messages/text'
 import { usePartners } from '../partners/store'
 import { useRecord } from '../record/store'
 import { clock } from '../ui/time'
@@ -20,7 +21,8 @@ const lines = computed(() => {
   return [...unknown, ...sequels.value?.items ?? []].map((x) => {
     const [reached, toGroups] = [groups.filter((n) => x.to.includes(n)), x.to.filter((n) => record.groups.has(n))]
     return {
-      id: x.id, isOrder: !!x.order, at: clock(x.at), who: record.nameOf(x.from), text: x.text, own: reached.length > 0,
+      id: x.id, isOrder: !!x.order, at: clock(x.at), who: record.nameOf(x.from), own: reached.length > 0,
+      text: textOf({ text: x.text, calls_off: record.messages.get(x.id)?.calls_off }),
       groups: (toGroups.length ? toGroups : x.to).map(record.nameOf).join('、'),
       others: groups.filter((n) => !reached.includes(n)).map(record.nameOf).join('、'),
       stopsHere: partners.list.length > 1 && partners.list.some((p) => p.unit === x.from),

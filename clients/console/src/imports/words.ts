@@ -25,7 +25,7 @@ function parseDetail(detail: string): { what: string; row: string } {
 export function say(kind: 'why' | 'warn', reason: string, detail = ''): string {
   const { t, te } = i18n.global
   if (te(`imports.${kind}.${reason}`)) return t(`imports.${kind}.${reason}`, parseDetail(detail))
-  return te(`reason.${reason}`) ? t(`reason.${reason}`) : `${reason} ${detail}`
+  return explain(new WireError('bad_request', reason, detail))
 }
 
 /** Explains an error with the texts of imports, if they have one for it. */

@@ -4,6 +4,7 @@ import { ofZone } from '../alerts/zone'
 import { i18n } from '../i18n'
 import { foldCopies } from '../messages/copies'
 import { useOutside } from '../messages/outside'
+import { inReadersLanguage } from '../messages/own'
 import { textOf } from '../messages/text'
 import { dotted, kindName, some } from '../queue/matter'
 import { callerName } from '../radios/owners'
@@ -23,7 +24,8 @@ export function senderOf(p: QueuePart): string {
 
 export function wordsOf(p: QueuePart): string {
   if (p.object === 'call') return kindName(p)
-  return textOf({ text: p.words ?? messageOf(p)?.text ?? '' }) || messageOf(p)?.attachments?.[0]?.name || ''
+  const m = messageOf(p)
+  return textOf({ text: p.words ?? m?.text ?? '', calls_off: m?.calls_off }) || m?.attachments?.[0]?.name || ''
 }
 
 /** A matter's texts and missed calls, the earliest first. A plea's copy to a group is left out. */
@@ -58,7 +60,7 @@ export function causeOf(x: OpenMatter): string {
   if (report) return said.length ? '' : dotted(...figuresOf(x), report.who)
   const text = alert ? alert.text : x.parts.find((p) => p.object === 'alert')?.words
   const lines = (text?.split('\n') ?? []).filter((line) => !said.some((p) => p.words === line))
-  return (alert && ofZone(alert) ? lines.reverse() : lines).join('\n')
+  return inReadersLanguage({ text: (alert && ofZone(alert) ? lines.reverse() : lines).join('\n') })
 }
 
 /** All its words on one line, the latest first. */

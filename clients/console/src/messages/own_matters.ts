@@ -24,10 +24,10 @@ export function useOwnMessageMatters(): Source {
   const unreadRow = (list: Message[], pressing: boolean): Matter => ({
     id: `messages-${pressing ? 'pressing' : 'unread'}`, rank: pressing ? 'text' : 'other', tone: pressing ? 'waiting' : 'plain',
     title: t(pressing ? 'messages.pressing' : 'messages.unread_n', list.length), since: list[0].at,
-    line: dotted(record.nameOf(list[0].from), list[0].text), next: opens(messages.threadsOf(list[0])[0]),
+    line: dotted(record.nameOf(list[0].from), textOf(list[0])), next: opens(messages.threadsOf(list[0])[0]),
   })
   const liftedRow = (m: Message): Matter => ({
-    id: m.id, rank: 'order', tone: 'waiting', readFirst: true, title: t('order.lifted'), line: m.text, since: m.at,
+    id: m.id, rank: 'order', tone: 'waiting', readFirst: true, title: t('order.lifted'), line: textOf(m), since: m.at,
     exercise: m.exercise, next: opens(messages.threadsOf(m)[0]),
   })
   /** Another site's order comes as a flash message. */

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
+import { disclosedText } from '../messages/own'
 import { stamp } from '../ui/time'
 import type { DisclosedMessage } from '../wire/types'
 import { withMark } from './mark'
@@ -14,7 +15,7 @@ const shown = computed(() => props.list.slice(all.value ? 0 : -AT_FIRST).reverse
 
 <template>
   <p v-for="m in shown" :key="m.id">
-    <span class="dim">{{ stamp(m.at) }} {{ m.name }}</span><br />{{ withMark(m, m.text) }}
+    <span class="dim">{{ stamp(m.at) }} {{ m.name }}</span><br />{{ withMark(m, disclosedText(m)) }}
     <span v-if="m.files" class="dim">{{ $t('partners.files', { n: m.files }) }}</span>
   </p>
   <button v-if="shown.length < list.length" class="small" @click="all = true">

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import { disclosedText } from '../messages/own'
 import { stamp } from '../ui/time'
 import type { DisclosedMessage } from '../wire/types'
 import { withMark } from './mark'
@@ -15,7 +16,7 @@ const quoted = computed(() => (later.value.every(isAbove) ? [] : later.value.sli
 
 <template>
   <b v-if="later.length">{{ $t('partners.later_orders', { n: later.length }) }}</b>
-  <b v-for="m in quoted" :key="m.id">▸ {{ stamp(m.at) }} {{ withMark(m, m.text) }}</b>
+  <b v-for="m in quoted" :key="m.id">▸ {{ stamp(m.at) }} {{ withMark(m, disclosedText(m)) }}</b>
 </template>
 
 <style scoped>b { display: block; }</style>

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useMap } from '../map/store'
+import { disclosedText } from '../messages/own'
 import { stamp } from '../ui/time'
 import type { PartnerInfo } from '../wire/types'
 import OrderSequel from './OrderSequel.vue'
@@ -20,7 +21,7 @@ const alerts = computed(() => [...partners.alertsOf(props.partner)].sort((a, b) 
   <div class="col">
     <div v-for="(m, i) in orders.slice(0, MOST_ORDERS)" :key="m.id" class="row" data-testid="partner-order">
       <span class="grow">
-        <b>{{ withMark(m, m.text) }}</b> <small class="dim">{{ stamp(m.at) }} {{ m.name }}</small>
+        <b>{{ withMark(m, disclosedText(m)) }}</b> <small class="dim">{{ stamp(m.at) }} {{ m.name }}</small>
         <OrderSequel :after="m" :among="partners.urgentTextsOf(partner)" :above="orders.slice(0, i)" />
         <small v-if="partners.list.length > 1" class="warn">{{ ' ' + $t('partners.not_passed_on') }}</small>
       </span>

@@ -6,7 +6,7 @@ import { useAlerts } from '../alerts/store'
 import { useMap } from '../map/store'
 import { useRecord } from '../record/store'
 import { ask } from '../ui/ask'
-import { attempt } from '../ui/fault'
+import { attempt, reasonText } from '../ui/fault'
 import { stamp } from '../ui/time'
 import { del } from '../wire/http'
 import type { DisclosedGroup, ID, PartnerInfo, PartnerRefusal } from '../wire/types'
@@ -18,7 +18,7 @@ import PictureView from './PictureView.vue'
 import { usePartners } from './store'
 
 /** The partners: what each may see, exactly what it sees, and what its site shows us. */
-const { t, te } = useI18n()
+const { t } = useI18n()
 const map = useMap()
 const partners = usePartners()
 const { list, failed, disclosures, chosenID, tab: wantedTab } = storeToRefs(partners)
@@ -28,7 +28,7 @@ void load()
 const chosen = computed(() => list.value.find((p) => p.id === chosenID.value) ?? list.value[0])
 const isJoined = (g: DisclosedGroup) => disclosuresOf(chosen.value).some((d) => d.joins === g.id && !d.ended)
 const refusalOf = ({ count, at, reason }: PartnerRefusal) =>
-  t('partners.refused', { n: count, at: stamp(at), why: te(`reason.${reason}`) ? t(`reason.${reason}`) : reason })
+  t('partners.refused', { n: count, at: stamp(at), why: reasonText(reason) })
 
 const tabs = computed(() => ['disclosures', 'preview', ...(chosen.value?.link ? ['received'] : [])])
 const tab = computed(() => (tabs.value.includes(wantedTab.value) ? wantedTab.value : 'disclosures'))

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import { disclosedText } from '../messages/own'
 import { now, stamp } from '../ui/time'
 import type { DisclosedMessage, Picture } from '../wire/types'
 import { seen } from './drafts'
@@ -30,7 +31,7 @@ const news = computed(() => {
   <div v-if="news.length" :key="news[0].id" class="scroll col news" role="alert" tabindex="0" data-testid="picture-news">
     <div v-for="(m, i) in news.slice(0, MOST)" :key="m.id" class="row" :class="{ flash: m.flash }">
       <b class="grow">
-        {{ withMark(m, m.text) }} <small>{{ stamp(m.at) }} {{ m.name }}</small>
+        {{ withMark(m, disclosedText(m)) }} <small>{{ stamp(m.at) }} {{ m.name }}</small>
         <OrderSequel :after="m" :among="[...urgent, ...picture.direct ?? []]" :above="news.slice(0, i)" />
       </b>
       <button class="small" @click="seen.add(m.id)">{{ $t('partners.put_away') }}</button>

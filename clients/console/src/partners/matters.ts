@@ -1,5 +1,6 @@
 import { h } from 'vue'
 import { i18n } from '../i18n'
+import { disclosedText } from '../messages/own'
 import { dotted, some, type Matter, type Source } from '../queue/matter'
 import { stamp } from '../ui/time'
 import { go } from '../ui/view'
@@ -33,7 +34,7 @@ export function usePartnerMatters(): Source {
     const rank = alerts.length + orders.length + warnings.length ? 'order' : 'other'
     return {
       id: p.id, rank: untaken ? 'support' : rank, tone: untaken ? 'life' : 'waiting', title, line,
-      news: orders.length ? dotted(title, withMark(orders[0], orders[0].text)) : undefined,
+      news: orders.length ? dotted(title, withMark(orders[0], disclosedText(orders[0]))) : undefined,
       next: { label: t('queue.open'), run: () => show(p) }, detail: () => h(PartnerNews, { partner: p }),
       attrs: { 'data-testid': 'partner-task' },
     }

@@ -8,6 +8,7 @@ import HelpNumbers from './HelpNumbers.vue'
 import { lacksRoom, type Item } from './outbox/item'
 import { useOutbox } from './outbox/store'
 import { deliveryOf } from './progress'
+import { reasonOf } from './reasons'
 import { words } from './words'
 
 /** One item of the outbox, with the reason why the server doesn't have it yet. */
@@ -20,7 +21,8 @@ const byOtherUser = computed(() => !!session.name && props.item.by !== session.n
 const reason = computed(() => {
   const w = words.value.box
   const fractionSent = outbox.parts[props.item.id]
-  if (props.item.state === 'refused') return words.value.refusal[props.item.reason ?? ''] ?? w.refused(props.item.reason ?? '')
+  const why = props.item.reason ?? ''
+  if (props.item.state === 'refused') return words.value.refusal[why] ?? w.refused(reasonOf(why))
   if (byOtherUser.value) return w.other
   if (lacksRoom(props.item)) return w.no_room
   if (account.disabled) return words.value.refusal.user_disabled

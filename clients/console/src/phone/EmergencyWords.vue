@@ -1,6 +1,5 @@
 <script setup lang="ts">
 import { computed, watch } from 'vue'
-import { readable } from '../messages/readable'
 import { hereSince } from '../record/inbox'
 import { local } from '../ui/time'
 import type { Message } from '../wire/types'
@@ -12,6 +11,7 @@ import { useEmergency } from './emergency'
 import { useFeed } from './feed'
 import { useRadio } from './radio'
 import { isSafeText } from './safe'
+import { shownText } from './text'
 import { useUnread } from './unread'
 import { useView } from './view'
 import { words } from './words'
@@ -31,7 +31,7 @@ function isFromDispatcher(m: Message): boolean {
   return isToCaller && m.from !== account.unit && !m.order && (!!m.from_position || isTaker)
 }
 const told = computed(() => sinceCall.value.filter(isFromDispatcher).at(-1))
-const toldText = computed(() => readable(told.value?.text ?? '', feed.nameOf))
+const toldText = computed(() => shownText(told.value ?? { text: '' }))
 const isCut = computed(() => toldText.value.length > MAX_SHOWN || !!told.value?.attachments?.length)
 watch(local, () => {
   if (document.visibilityState !== 'visible' || asked.list.length || isCut.value) return

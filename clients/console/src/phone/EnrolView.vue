@@ -6,7 +6,9 @@ import { insideChatApp } from './enrol/app'
 import EnrolForm from './enrol/EnrolForm.vue'
 import LeaveApp from './enrol/LeaveApp.vue'
 import { enrolWords } from './enrol/words'
+import LanguageKey from './LanguageKey.vue'
 import { useOutbox } from './outbox/store'
+import { reasonOf } from './reasons'
 import ShutOut from './ShutOut.vue'
 import TrustLink from './TrustLink.vue'
 import { words } from './words'
@@ -22,7 +24,7 @@ const able = useAble()
 const wasEnrolled = computed(() => account.fault.startsWith('phone_') || !!account.duty || outbox.items.length > 0)
 const inChatApp = ref(insideChatApp())
 const fault = computed(() => account.fault && (enrolWords.value.fault[account.fault]
-  ?? words.value.enrol_fault[account.fault] ?? words.value.enrol_other(account.fault)))
+  ?? words.value.enrol_fault[account.fault] ?? words.value.enrol_other(reasonOf(account.fault))))
 function paste(e: Event) {
   const code = codeIn((e.target as HTMLInputElement).value)
   if (code) account.invite(code)
@@ -31,6 +33,7 @@ function paste(e: Event) {
 
 <template>
   <div class="enrol">
+    <LanguageKey class="language" />
     <button v-if="account.phone" data-testid="enrol-back" @click="account.leaveInvitation()">
       {{ enrolWords.back(account.phone.name) }}
     </button>

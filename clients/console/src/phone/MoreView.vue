@@ -6,6 +6,7 @@ import { useVoice } from '../voice/store'
 import { useAccount } from './account'
 import { useAble } from './able'
 import KeySettings from './KeySettings.vue'
+import LanguageKey from './LanguageKey.vue'
 import { thrifts } from './pace'
 import { usePlace } from './place'
 import { useRadio } from './radio'
@@ -64,7 +65,7 @@ const themes = computed(() => [['system', words.value.more.system], ['light', wo
         {{ name }}
       </button>
     </div>
-    <button data-testid="language" @click="settings.locale = settings.locale === 'en' ? 'zh-CN' : 'en'">{{ words.more.language }}</button>
+    <LanguageKey />
     <p class="dim">{{ words.more.install_hint }}</p>
     <button v-if="!leaving" data-testid="leave" @click="leaving = true">{{ words.more.leave }}</button>
     <div v-else class="sure">

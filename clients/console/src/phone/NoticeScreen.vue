@@ -9,6 +9,7 @@ import { useAsked } from './asked'
 import { useInbox } from './inbox'
 import MoreBelow from './MoreBelow.vue'
 import NoticeAnswers from './NoticeAnswers.vue'
+import { noticeTitle } from './text'
 import UrgentKeys from './UrgentKeys.vue'
 import { words } from './words'
 import DrillMark from './DrillMark.vue'
@@ -30,16 +31,17 @@ async function done(): Promise<void> { if (!answers.value || await answers.value
 <template>
   <section
     class="urgent notice" :class="tint({ ...notice, order_stands: orderStands })" role="alertdialog"
-    :aria-label="notice.title" data-testid="own-warning"
+    :aria-label="noticeTitle(notice)" data-testid="own-warning"
   >
     <div class="said" tabindex="0">
       <p class="kind">
-        <DrillMark :drill="!!notice.exercise" /><b>{{ words.notice.kinds[notice.kind] }}</b>
+        <DrillMark :drill="!!notice.exercise" />
+        <b>{{ notice.calls_off ? words.urgent.call_off : words.notice.kinds[notice.kind] }}</b>
         <span v-if="more">{{ words.urgent.more(more) }}</span>
       </p>
       <FromBackup v-if="asks" :at="notice.at" :text="words.from_backup" :resent="words.resent" />
       <p v-if="orderStands" class="text stands" data-testid="order-stands">{{ words.urgent.order_stands }}</p>
-      <p class="text" :class="{ overtaken: orderStands }">{{ notice.title }}</p>
+      <p class="text" :class="{ overtaken: orderStands }">{{ noticeTitle(notice) }}</p>
       <p v-if="notice.instruction" class="todo">{{ notice.instruction }}</p>
       <p v-if="notice.description">{{ notice.description }}</p>
       <p>{{ notice.issuer }} {{ minute(notice.at) }}<template v-if="notice.ends"> · {{ words.notice.until(minute(notice.ends)) }}</template></p>

@@ -1,10 +1,10 @@
 <script setup lang="ts">
-import { readable } from '../messages/readable'
 import { stamp } from '../ui/time'
 import DrillMark from './DrillMark.vue'
 import { useFeed } from './feed'
 import type { Standing } from './open'
 import { groupNames, quoteLater } from './quote'
+import { shownText } from './text'
 import { words } from './words'
 
 /** Standing orders in full, each with its later texts. Those may correct it, even if they were called off. */
@@ -13,7 +13,7 @@ defineSlots<{ default?: (props: { order: Standing }) => unknown }>()
 const feed = useFeed()
 const minute = (ms: number) => stamp(ms).slice(0, -3)
 /** Prefers the message's text, since an order's own text may be cut short. */
-const wholeText = (x: Standing) => readable(feed.messages.get(x.message ?? '')?.text ?? x.text, feed.nameOf)
+const wholeText = (x: Standing) => shownText({ text: feed.messages.get(x.message ?? '')?.text ?? x.text })
 </script>
 
 <template>

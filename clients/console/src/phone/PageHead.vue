@@ -12,8 +12,9 @@ import { useCompose } from './compose'
 import EmergencyKey from './EmergencyKey.vue'
 import { enrolWords } from './enrol/words'
 import { useFeed } from './feed'
+import { causeOf } from './reasons'
 import { useView } from './view'
-import { causeOf, words } from './words'
+import { words } from './words'
 
 /** The top of every screen: the site or the conversation, the link, and the emergency key. */
 const [view, feed, chats, compose] = [useView(), useFeed(), useChats(), useCompose()]

@@ -10,7 +10,8 @@ import { tapped } from './hand'
 import { secondsLeftOf } from './note'
 import { useOfflineTalk } from './offline'
 import { useRadio } from './radio'
-import { causeOf, words } from './words'
+import { causeOf } from './reasons'
+import { words } from './words'
 
 /** The push-to-talk key. `slim`: the compact form, shown below other content. It works the same. */
 defineProps<{ slim?: boolean }>()

@@ -1,6 +1,5 @@
 <script setup lang="ts">
 import { computed, ref, watch } from 'vue'
-import { readable } from '../messages/readable'
 import { useLink } from '../session/link'
 import FromBackup from '../status/FromBackup.vue'
 import { clock } from '../ui/time'
@@ -20,6 +19,7 @@ import { groupNames, quoteLater } from './quote'
 import { useRadio } from './radio'
 import { useRescue } from './rescue'
 import MoreBelow from './MoreBelow.vue'
+import { shownText } from './text'
 import UrgentKeys from './UrgentKeys.vue'
 import { wayTo, wayToLast } from './way'
 import { words } from './words'
@@ -34,10 +34,13 @@ const account = useAccount()
 const feed = useFeed()
 const inbox = useInbox()
 const item = computed(() => asked.list[0])
+const callsOff = computed(() => item.value.callsOff ?? item.value.notice?.calls_off)
 /** Prefers the message's text, since an order's own text may be cut short. */
-const wholeText = computed(() => feed.messages.get(item.value.message ?? '')?.text ?? item.value.text)
+const wholeText = computed(() => shownText({
+  text: feed.messages.get(item.value.message ?? '')?.text ?? item.value.text, calls_off: callsOff.value,
+}))
 const text = computed(() =>
-  (item.value.kind === 'alert' ? words.value.urgent.alarm(feed.senderOf(item.value.from)) : readable(wholeText.value, feed.nameOf)))
+  (item.value.kind === 'alert' ? words.value.urgent.alarm(feed.senderOf(item.value.from)) : wholeText.value))
 const rescue = useRescue()
 const sentToHelp = computed(() => rescue.helping.find((r) => r.alert.id === item.value.id))
 const locationText = computed(() => {
@@ -95,6 +98,7 @@ const buttonLabel = computed(() => {
 })
 const title = computed(() => {
   const { kind, notice, id } = item.value
+  if (callsOff.value) return words.value.urgent.call_off
   if (kind === 'notice') return words.value.notice.kinds[notice!.kind]
   return words.value.urgent[feed.messages.get(id)?.order ? 'order' : kind] // a latecomer gets an order as a message
 })
@@ -137,7 +141,7 @@ watch(() => asked.list[0]?.id, (id, _, onCleanup) => {
       <p v-if="newerOrder">{{ words.urgent.earlier }}</p>
       <p class="text" :class="{ long: text.length > MAX_LARGE_TEXT_LENGTH, overtaken: isSmall }">{{ text }}</p>
       <p v-for="f in files" :key="f.hash" class="file"><FileLink :file="f" /></p>
-      <p v-if="item.kind === 'alert' && item.text">{{ item.text }}</p>
+      <p v-if="item.kind === 'alert' && item.text">{{ shownText(item) }}</p>
       <p v-if="sentToHelp"><b>{{ words.rescue.sent }}</b></p>
       <p v-else-if="feed.alerts.get(item.id)?.state === 'acknowledged'">{{ words.urgent.taken }}</p>
       <p v-if="locationText">{{ locationText }}</p>

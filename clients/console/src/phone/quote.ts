@@ -1,7 +1,7 @@
 import { groupsOf } from '../groups/orders'
-import { readable } from '../messages/readable'
 import type { LaterText, Num } from '../wire/types'
 import { useFeed } from './feed'
+import { shownText } from './text'
 
 /** Leaves out the groups of which the phone knows only the number. */
 export const groupNames = (groups: Num[]): string[] =>
@@ -14,5 +14,5 @@ export function quoteLater(l: LaterText, shownTo: Num[]): string {
   const to = m?.to ?? (list ? groupsOf(list) : [])
   const groups = l.groups ?? to.filter((n) => feed.groups.has(n)).map(feed.nameOf).join('、')
   const label = groups && groups !== groupNames(shownTo).join('、') ? `〔${groups}〕` : ''
-  return label + readable(l.text, feed.nameOf) + (m ? `（${feed.senderOf(m.from)}）` : '')
+  return label + shownText({ text: l.text, calls_off: m?.calls_off }) + (m ? `（${feed.senderOf(m.from)}）` : '')
 }

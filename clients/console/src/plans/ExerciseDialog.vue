@@ -1,12 +1,12 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
-import { attempt } from '../ui/fault'
+import { attempt, explain, technicalDetail } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
+import TechnicalDetail from '../ui/TechnicalDetail.vue'
 import { all, base, follow, post, WireError } from '../wire/http'
 import type { Exercise, ExerciseGateway } from '../wire/types'
 import { realThings } from './real'
 import { usePlans } from './store'
-import { refusal } from './words'
 
 /** The server's limit for a scenario. */
 const MAX_SCENARIO_BYTES = 512 << 10
@@ -19,6 +19,7 @@ const gateways = ref<ExerciseGateway[]>([])
 const chosenGateways = ref<string[]>([])
 const picker = ref<HTMLInputElement>()
 const failed = ref('')
+const detail = ref('')
 const busy = ref(false)
 const inForce = computed(() => realThings().join('、'))
 void attempt(async () => { gateways.value = await all('/exercises/gateways') })
@@ -42,7 +43,7 @@ async function begin() {
     })
     store.chosen = { kind: 'exercise', id: x.id }
     emit('close')
-  } catch (err) { failed.value = refusal(err) }
+  } catch (err) { [failed.value, detail.value] = [explain(err), technicalDetail(err)] }
   busy.value = false
 }
 </script>
@@ -70,6 +71,7 @@ async function begin() {
       <label class="field"><span>{{ $t('plans.scenario') }}</span><input ref="picker" type="file" data-testid="exercise-file" /></label>
       <a :href="`${base}/exercises/example`" download @click="follow($event, '/exercises/example', 'scenario.yaml')">{{ $t('plans.scenario_example') }}</a>
       <p v-if="failed" class="bad" role="alert">{{ failed }}</p>
+      <TechnicalDetail v-if="failed" :text="detail" />
     </form>
     <template #actions>
       <button :class="inForce ? 'danger' : 'primary'" form="exercise-form" :disabled="busy" data-testid="exercise-start">

@@ -4,6 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { ask } from '../ui/ask'
 import { useDraft } from '../ui/draft'
 import DraftNote from '../ui/DraftNote.vue'
+import { explain } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 import { post, put } from '../wire/http'
 import type { Plan, PlanContent } from '../wire/types'
@@ -12,7 +13,7 @@ import NamesField from './NamesField.vue'
 import StepForm from './StepForm.vue'
 import { usePlans } from './store'
 import { levels } from './levels'
-import { levelName, refusal } from './words'
+import { levelName } from './words'
 
 /** Edits a plan. Saving makes a new version of `plan`, or a new plan if that is absent. */
 const props = defineProps<{ content: PlanContent; plan?: Plan }>()
@@ -49,7 +50,7 @@ async function save() {
     kept.clear()
     emit('close')
   } catch (err) {
-    failed.value = refusal(err)
+    failed.value = explain(err)
     // Expand the step that the server's error names.
     opened.value = Number(/step (\d+) /.exec(failed.value)?.[1] ?? 0) - 1
   }

@@ -14,7 +14,7 @@ import PlanView from './PlanView.vue'
 import RunBoard from './RunBoard.vue'
 import type { Chosen } from './store'
 import { usePlans } from './store'
-import { levelName, refusal } from './words'
+import { levelName } from './words'
 
 // Lists runs, plans and exercises, and shows the chosen one. `store.writes`: the user may change plans.
 const store = usePlans()
@@ -38,7 +38,7 @@ const shown = computed<Chosen | undefined>(() => {
 const isShown = (id: string) => shown.value?.id === id
 
 const edit = (content: () => Promise<PlanContent>) =>
-  attempt(async () => { editing.value = { content: await content() } }, refusal)
+  attempt(async () => { editing.value = { content: await content() } })
 const openExample = () => edit(async () => await store.read(await (await send('GET', '/plans/example')).blob()))
 async function importFile() {
   const file = picker.value?.files?.[0]

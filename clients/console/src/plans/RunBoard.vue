@@ -18,7 +18,7 @@ import StepForm from './StepForm.vue'
 import StepRow from './StepRow.vue'
 import { usePlans } from './store'
 import { END, levels } from './levels'
-import { levelName, refusal } from './words'
+import { levelName } from './words'
 
 /** A response with each step and its state. Steps that need a dispatcher come first. */
 const props = defineProps<{ run: PlanRun }>()
@@ -65,7 +65,7 @@ function compose(step: Step, instead?: RunStep) {
   replaced = instead
 }
 async function add(step: Step) {
-  if (!await attempt(() => post(`/plan-runs/${props.run.id}/steps`, tidy(step)), refusal)) return
+  if (!await attempt(() => post(`/plan-runs/${props.run.id}/steps`, tidy(step)))) return
   adding.value = undefined
   if (replaced) await attempt(() => store.act(replaced!, 'skip'))
 }

@@ -2,7 +2,7 @@ import { i18n } from '../i18n'
 import { explain } from '../ui/fault'
 import { WireError } from '../wire/http'
 
-const { t, te } = i18n.global
+const { t } = i18n.global
 
 export const levelName = (level: number): string => t(`plans.level_${level}`)
 
@@ -15,11 +15,5 @@ export function lasting(seconds: number): string {
 /** Why a step failed. */
 export function failure(reason: string, detail = ''): string {
   if (reason === 'nobody_named') return t('plans.nobody_here') // the usual text is meant for forms
-  return te(`reason.${reason}`) ? t(`reason.${reason}`) : `${reason} ${detail}`
-}
-
-/** Explains a refused plan or file with the server's detail, which names the line or the step. */
-export function refusal(err: unknown): string {
-  const plain = explain(err)
-  return err instanceof WireError && err.fault === 'bad_request' && !plain.includes(err.detail) ? `${plain}（${err.detail}）` : plain
+  return explain(new WireError('', reason, detail))
 }

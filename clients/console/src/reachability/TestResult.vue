@@ -1,6 +1,8 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { peerWordsOf } from '../gateways/why'
+import TechnicalDetail from '../ui/TechnicalDetail.vue'
 import { stamp } from '../ui/time'
 import type { ReachTest } from '../wire/types'
 
@@ -15,9 +17,9 @@ const levels: Record<string, string> = {
   arrived: 'good', confirmed: 'good', failed: 'bad', postponed: 'bad', no_answer: 'bad', busy: 'bad',
 }
 const why = computed(() => {
-  const { reason, detail, means } = props.test
-  const key = [`reachability.why.${reason}`, `warnings.failure.${reason}`].find((k) => te(k))
-  return [key && t(key), (!key || means === 'text') && detail].filter(Boolean).join(' ')
+  const { reason, detail } = props.test
+  const key = [`reachability.why.${reason}`, `warnings.failure.${reason}`, `reason.${reason}`].find((k) => te(k))
+  return [key && t(key), peerWordsOf(detail)].filter(Boolean).join(' ')
 })
 </script>
 
@@ -28,6 +30,7 @@ const why = computed(() => {
       {{ test.via && test.means === 'call' ? $t(`warnings.via.${test.via}`) : test.via }}
       {{ stamp(test.began ?? test.at) }}
     </small>
+    <TechnicalDetail v-if="!why || test.means === 'text'" class="dim" :text="test.detail" />
   </div>
 </template>
 

@@ -2,6 +2,7 @@
 import { computed, ref } from 'vue'
 import EmergencyButton from '../floor/EmergencyButton.vue'
 import { useRecord } from '../record/store'
+import { reasonText } from '../ui/fault'
 import PasswordPage from './PasswordPage.vue'
 import RenewDialog from '../session/RenewDialog.vue'
 import { useSession } from '../session/store'
@@ -19,7 +20,7 @@ const renewing = ref(false)
     <section>
       <PasswordPage v-if="why === 'password_expired'" />
       <div v-else class="panel form">
-        <h2>{{ $t(`reason.${why}`) }}</h2>
+        <h2>{{ reasonText(why ?? '') }}</h2>
         <TwoFactor v-if="why === 'second_factor_needed'" open />
         <button v-else-if="why !== 'admin_address'" class="primary" @click="renewing = true">
           {{ $t('security.go_on') }}

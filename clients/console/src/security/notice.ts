@@ -1,5 +1,6 @@
 import { i18n } from '../i18n'
 import type { Notice } from '../status/store'
+import { reasonText } from '../ui/fault'
 
 const remedies: Record<string, Notice['action']> = {
   session_idle: 'renew', session_overtime: 'renew', password_expired: 'account', second_factor_needed: 'account',
@@ -7,6 +8,6 @@ const remedies: Record<string, Notice['action']> = {
 
 /** The notice for a dispatcher, whom a rule for log-ins never takes from the desk. */
 export function restraintNotice(reason: string): Notice {
-  const why = i18n.global.t(reason === 'user_locked' ? 'security.locked_on_duty' : `reason.${reason}`)
+  const why = reason === 'user_locked' ? i18n.global.t('security.locked_on_duty') : reasonText(reason)
   return { id: 'restrained', level: 'warn', args: { why }, action: remedies[reason] }
 }

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import FaultCause from '../gateways/FaultCause.vue'
 import { maintains } from '../health/address'
 import { bearerName } from '../thin/words'
 import { marks } from '../ui/level'
@@ -140,9 +141,10 @@ const URGENT_QUEUES = 2
           </tr>
         </tbody>
       </table>
-      <p v-for="e in maintains() ? s.link_errors : []" :key="e.node + e.bearer" data-testid="link-error">
-        {{ $t('checkup.link_error', { bearer: bearerName(e.bearer), node: e.node, at: stamp(e.at), error: e.error }) }}
-      </p>
+      <div v-for="e in maintains() ? s.link_errors : []" :key="e.node + e.bearer" data-testid="link-error">
+        {{ $t('checkup.link_error', { bearer: bearerName(e.bearer), node: e.node, at: stamp(e.at) }) }}
+        <FaultCause :message="e.error" />
+      </div>
       <p class="dim">
         {{ $t('sites.totals', { acked: s.acked, taken: s.taken }) }}<template
           v-if="s.on_the_way"

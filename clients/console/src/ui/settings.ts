@@ -40,10 +40,10 @@ export function remembered<T extends object>(key: string, otherwise: T): T {
   try { return { ...otherwise, ...(JSON.parse(localStorage.getItem(key) ?? '{}') as T) } } catch { return otherwise }
 }
 
-/** Chinese, unless the browser asks for English and knows no Chinese. The certificate page has the same rule. */
+/** English for a browser that names its languages, and no Chinese. The certificate page has the same rule. */
 function browserLocale(): Settings['locale'] {
-  const knows = (language: RegExp) => navigator.languages?.some((tag) => language.test(tag))
-  return knows(/^en\b/i) && !knows(/^zh\b/i) ? 'en' : 'zh-CN'
+  const tags = navigator.languages ?? []
+  return tags.length && !tags.some((tag) => /^zh\b/i.test(tag)) ? 'en' : 'zh-CN'
 }
 
 /** The stored settings. Until there are any, the language is the browser's. */

@@ -1,6 +1,6 @@
 import { reactive } from 'vue'
 
-export interface Toast { id: number; kind: 'info' | 'warn' | 'error'; text: string; undo?: () => void }
+export interface Toast { id: number; kind: 'info' | 'warn' | 'error'; text: string; undo?: () => void; detail?: string }
 export const toasts = reactive<Toast[]>([])
 let next = 1
 
@@ -11,6 +11,12 @@ export function toast(text: string, kind: Toast['kind'] = 'info', ms = kind === 
   if (toasts.length > 5) toasts.shift()
   setTimeout(() => dismiss(id), ms)
   return id
+}
+
+/** Shows a failure, with its raw text folded away. */
+export function toastError(text: string, detail: string): void {
+  toast(text, 'error')
+  toasts[toasts.length - 1].detail = detail
 }
 
 export function dismiss(id: number): void {

@@ -116,7 +116,7 @@ const reason = computed(() => {
   if (why === 'way_too_thin' && state !== 'live') return every ? t('video.why.stills', { n: Math.round(every / 1000) }) : t('video.why.nothing')
   if (why === 'codec_not_taken' && video.sources.get(props.source ?? '')?.codec === 'h264') return t('video.why.no_h264')
   if (te(`video.why.${why}`)) return t(`video.why.${why}`)
-  return te(`reason.${why}`) ? t(`reason.${why}`) : t('video.why.other', { why })
+  return te(`reason.${why}`) ? t(`reason.${why}`) : t('video.why.other')
 })
 /** Whether the reason is shown under the picture. Without a picture it is in the middle instead. */
 const showReason = computed(() => reason.value !== '' && how.value.state !== 'waiting' && how.value.state !== 'none')

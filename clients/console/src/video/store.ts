@@ -2,6 +2,7 @@ import { defineStore } from 'pinia'
 import { computed, markRaw, reactive, ref, shallowRef, watch } from 'vue'
 import { i18n } from '../i18n'
 import { useLink } from '../session/link'
+import { reasonText } from '../ui/fault'
 import { Again } from '../wire/again'
 import { whenBlind } from '../wire/peer'
 import { all } from '../wire/http'
@@ -148,7 +149,7 @@ export const useVideo = defineStore('video', () => {
     if (r.unit !== useSession().unit || r.state === 'asked') return
     const why = `video.fetch.why.${r.reason}`
     if (r.state === 'sent') toast(t('video.fetch.came', { name: r.text }))
-    else toast(t('video.fetch.refused', { name: r.text, why: te(why) ? t(why) : r.reason ?? '' }), 'warn')
+    else toast(t('video.fetch.refused', { name: r.text, why: te(why) ? t(why) : reasonText(r.reason ?? '') }), 'warn')
   }
   useRecord().watch((ev) => { if (ev.type === 'picture' && ev.data) announceFetchResult(ev.data) })
 

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, onMounted, ref, shallowRef, watch } from 'vue'
 import DeliveryMark from '../delivery/DeliveryMark.vue'
+import { noticeTitle } from '../messages/text'
 import RulesButton from '../roster/RulesButton.vue'
 import LedgerButton from '../ledger/LedgerButton.vue'
 import EmptyPanel from '../ui/EmptyPanel.vue'
@@ -42,10 +43,10 @@ const ruleDurations = ['unread_s', 'read_s', 'again_s', 'overdue_s'] as const
     <header class="row">
       <div class="row grow notices">
         <button
-          v-for="n in boards" :key="n.id" class="row" :class="{ on: n === shown }" :aria-pressed="n === shown" :title="n.title"
+          v-for="n in boards" :key="n.id" class="row" :class="{ on: n === shown }" :aria-pressed="n === shown" :title="noticeTitle(n)"
           :data-testid="`board-of-${n.id}`" @click="warnings.chosen = n.id"
         >
-          <NoticeBadge :of="n" /><span class="ellipsis">{{ n.title }}</span>
+          <NoticeBadge :of="n" /><span class="ellipsis">{{ noticeTitle(n) }}</span>
           <small v-if="boards.some((x) => x !== n && x.title === n.title)">{{ stamp(n.at) }} {{ n.text?.slice(0, 12) }}</small>
           <b v-if="warnings.tallyOf(n.id).overdue" class="warn">{{ $t('warnings.overdue', { n: warnings.tallyOf(n.id).overdue }) }}</b>
           <DeliveryMark v-if="warnings.unreachedOf(n)" state="unreachable" :count="warnings.unreachedOf(n)" />

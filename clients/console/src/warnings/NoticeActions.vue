@@ -2,6 +2,7 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import StandingOrders from '../groups/StandingOrders.vue'
+import { noticeTitle } from '../messages/text'
 import { unlessHeld } from '../signoff/held'
 import { useSignoffs } from '../signoff/store'
 import DateField from '../ui/DateField.vue'
@@ -44,7 +45,7 @@ async function change(): Promise<void> {
   busy.value = false
 }
 async function stop(): Promise<void> {
-  const question = t(warns(props.notice) ? 'warnings.stop_warning' : 'warnings.stop_list', { title: props.notice.title })
+  const question = t(warns(props.notice) ? 'warnings.stop_warning' : 'warnings.stop_list', { title: noticeTitle(props.notice) })
   if (await ask(question, t('warnings.stop'), true)) await attempt(() => post(`/notices/${props.notice.id}/stop`))
 }
 </script>
@@ -57,7 +58,7 @@ async function stop(): Promise<void> {
       <button class="danger" data-testid="warning-cancel" @click="dialog = 'cancel'">{{ $t('warnings.cancel') }}</button>
     </template>
     <button v-if="!hasEnded" class="plain dim" data-testid="notice-stop" @click="stop">{{ $t('warnings.stop') }}</button>
-    <Modal v-if="dialog" :title="`${$t(`warnings.${dialog}`)}：${notice.title}`" @close="dialog = undefined">
+    <Modal v-if="dialog" :title="`${$t(`warnings.${dialog}`)}：${noticeTitle(notice)}`" @close="dialog = undefined">
       <form id="change" class="form" @submit.prevent="change">
         <template v-if="dialog === 'extend'">
           <p>{{ $t('warnings.until', { at: minute(endOf(notice)) }) }}</p>

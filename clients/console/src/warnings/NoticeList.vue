@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import DeliveryMark from '../delivery/DeliveryMark.vue'
+import { noticeTitle } from '../messages/text'
 import type { Notice } from '../wire/types'
 import { percent } from './division'
 import NoticeBadge from './NoticeBadge.vue'
@@ -28,7 +29,7 @@ const deliveredShare = (n: Notice): number =>
     v-for="n in list" :key="n.id" class="notice" :class="{ on: n.id === warnings.chosen }" :aria-current="n.id === warnings.chosen"
     :data-testid="`notice-${n.id}`" @click="warnings.chosen = n.id"
   >
-    <span class="title"><NoticeBadge :of="n" /> <b>{{ n.title }}</b></span>
+    <span class="title"><NoticeBadge :of="n" /> <b>{{ noticeTitle(n) }}</b></span>
     <small class="row">
       <span class="dim">{{ whenIssued(n) }}</span>
       <span v-if="n.cause" class="dim">{{ word('cause', n.cause) }}</span>

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, ref, shallowRef } from 'vue'
 import AnswersTab from '../answers/AnswersTab.vue'
+import { noticeTitle } from '../messages/text'
 import PlanProposals from '../plans/PlanProposals.vue'
 import SignedBy from '../signoff/SignedBy.vue'
 import LedgerButton from '../ledger/LedgerButton.vue'
@@ -42,7 +43,7 @@ function showPeople(f: Filter): void { filter.value = f; tab.value = 'people' }
   <section class="panel col notice" data-testid="notice">
     <header class="row">
       <div class="grow">
-        <h2><NoticeBadge :of="notice" /> {{ notice.title }}</h2>
+        <h2><NoticeBadge :of="notice" /> {{ noticeTitle(notice) }}</h2>
         <span class="dim">
           {{ whenIssued(notice) }} ·
           {{ notice.source ? $t('warnings.from', { source: word('source', notice.source) }) : record.issuerOf(notice.by) }}

@@ -5,6 +5,7 @@ import PersonAnswers from '../answers/PersonAnswers.vue'
 import { resultOf as resultOfCall } from '../calls/direction'
 import { useCalls } from '../calls/store'
 import LaterOrders from '../groups/LaterOrders.vue'
+import { noticeTitle } from '../messages/text'
 import PersonName from '../people/PersonName.vue'
 import { usePeople } from '../people/store'
 import { useRecord } from '../record/store'
@@ -98,7 +99,7 @@ onMounted(async () => {
     <form id="person" class="form" @submit.prevent="finish('confirm')">
       <p class="dim">
         <RealMark :mark="notice.exercise" />
-        {{ notice.exercise ? $t('warnings.drill') : '' }}{{ notice.title }} · {{ word('why', recipient.why) }}
+        {{ notice.exercise ? $t('warnings.drill') : '' }}{{ noticeTitle(notice) }} · {{ word('why', recipient.why) }}
         <PersonName v-if="atOwnSite" class="chip" :unit="recipient.unit" name="">{{ $t('card.facts') }}</PersonName>
       </p>
       <p v-if="notice.kind === 'call_list' && notice.text">{{ notice.text }}</p>
@@ -122,7 +123,7 @@ onMounted(async () => {
         <template v-for="s in steps" :key="s">
           <p v-if="recipient[s]">{{ stamp(recipient[s].at) }} <b>{{ $t(`warnings.step.${s}`) }}</b> {{ meansOf(recipient[s]) }} {{ recipient[s].note }}</p>
         </template>
-        <p v-for="a in recipient.attempts" :key="a.id" class="dim" :title="a.detail">{{ stamp(a.began) }} {{ meansOf(a) }} {{ resultOf(a) }}</p>
+        <p v-for="a in recipient.attempts" :key="a.id" class="dim">{{ stamp(a.began) }} {{ meansOf(a) }} {{ resultOf(a) }}</p>
         <p v-if="recipient.deputy">
           {{ $t('warnings.board.deputy', { name: record.nameOf(recipient.deputy) }) }}
           {{ recipient.covered ? $t('warnings.covered') : '' }}

@@ -50,7 +50,7 @@ const warnedFromHere = (site: number) => info.value?.overlap?.below?.find((x) =>
       </tbody>
     </table>
     <h3>{{ $t('warnings.outlets') }}</h3>
-    <p v-for="o in info?.outlets" :key="o.means + o.via" :title="o.detail">
+    <p v-for="o in info?.outlets" :key="o.means + o.via">
       {{ stamp(o.ended ?? o.began) }} {{ meansOf(o) }}
       <DeliveryMark :state="stateOfOutlet(o)" :reason="stateOfOutlet(o) === 'unreachable' ? failureOf(o) : ''" />
     </p>

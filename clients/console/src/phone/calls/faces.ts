@@ -9,7 +9,8 @@ import { chatOfCall } from '../chat/entries'
 import type { ChatKind } from '../chat/store'
 import { useChats } from '../chat/store'
 import { useFeed } from '../feed'
-import { causeOf, words } from '../words'
+import { causeOf, reasonOf } from '../reasons'
+import { words } from '../words'
 import { usePhoneCalls } from './calls'
 import { usePhoneConference } from './conference'
 
@@ -98,7 +99,7 @@ export function failed(): Face | undefined {
   const party = calls.failure ? partyOf(calls.failure.call) : { kind: 'group' as const, name: conference.ejected!.name }
   const press = () => { calls.failure = conference.ejected = undefined }
   return {
-    ...party, id: 'failed', state: w().why[why] ?? w().failed(why), numbers: party.kind === 'duty',
+    ...party, id: 'failed', state: w().why[why] ?? w().failed(reasonOf(why)), numbers: party.kind === 'duty',
     keys: [{ id: 'close', label: words.value.close, icon: 'close', press }],
   }
 }

@@ -1,6 +1,6 @@
-import { readable } from '../../messages/readable'
 import { span } from '../../ui/time'
 import { useFeed } from '../feed'
+import { shownText } from '../text'
 import { words } from '../words'
 import type { Entry } from './entries'
 
@@ -14,7 +14,7 @@ export function authorOf({ mine, message, burst, call }: Entry): string {
 /** An entry in words. */
 export function textOf({ mine, message, burst, call }: Entry): string {
   const w = words.value
-  if (message) return readable(message.text, useFeed().nameOf)
+  if (message) return shownText(message)
   if (burst) return `[${w.write.note}] ${seconds(burst.duration_ms)}`
   if (!call?.answered) return mine ? w.call.unanswered : w.call.missed
   const ms = call.end - call.answered
