@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import TechnicalDetail from '../ui/TechnicalDetail.vue'
-import { mistakesIn } from './file'
+import { mistakesIn } from '../ui/fault_file'
 
 /** Says why a server doesn't take its configuration file. */
 const { complaints } = defineProps<{ complaints: string }>()

@@ -1,7 +1,7 @@
 import { i18n } from '../i18n'
-import { withFacts } from '../refusals/facts'
-import { mistakesIn } from '../refusals/file'
 import { WireError } from '../wire/http'
+import { withFacts } from './fault_facts'
+import { mistakesIn } from './fault_file'
 import { toastError } from './toast'
 
 const isKnown = (reason: string): boolean => i18n.global.te(`reason.${reason}`)

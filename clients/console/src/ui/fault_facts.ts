@@ -1,5 +1,5 @@
 import { i18n } from '../i18n'
-import { octets } from '../ui/time'
+import { octets } from './time'
 
 /** What the server's English detail may name, with the keys under `refusal`. None of it needs a translation. */
 const facts: [key: string, pattern: RegExp][] = [

@@ -1,5 +1,5 @@
 import { i18n } from '../i18n'
-import { withFacts } from './facts'
+import { withFacts } from './fault_facts'
 
 /** The mistakes in a YAML file, with the keys under refusal.file. Specific patterns come first. */
 const mistakes: [RegExp, string][] = [
