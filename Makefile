@@ -134,7 +134,7 @@ test-path:
 
 # What it needs besides Go, Node and npm, by its Debian name.
 DEBIAN := chromium firefox-esr pulseaudio baresip baresip-ffmpeg sox sip-tester kamailio linphone-cli mediastreamer2-plugin-openh264 ffmpeg opus-tools espeak-ng tshark python3-cbor2 nut-server prometheus libnss3-tools pebble knot fonts-noto-cjk libhamlib-utils codec2 direwolf qemu-user openssl nats-server etcd-server iproute2 curl jq \
-	libnet-smpp-perl rsyslog python3-gi gir1.2-gst-plugins-bad-1.0 gir1.2-gst-rtsp-server-1.0 gstreamer1.0-nice gstreamer1.0-libav gstreamer1.0-plugins-base gstreamer1.0-plugins-good gstreamer1.0-plugins-bad gstreamer1.0-plugins-ugly
+	libreoffice-calc-nogui libnet-smpp-perl rsyslog python3-gi gir1.2-gst-plugins-bad-1.0 gir1.2-gst-rtsp-server-1.0 gstreamer1.0-nice gstreamer1.0-libav gstreamer1.0-plugins-base gstreamer1.0-plugins-good gstreamer1.0-plugins-bad gstreamer1.0-plugins-ugly
 
 deps:
 	@.ci/deps $(DEBIAN)

@@ -1,10 +1,8 @@
 package api
 
 import (
-	"encoding/csv"
 	"net/http"
 	"slices"
-	"strings"
 
 	"github.com/guantong-net/guantong/clients/roster"
 	"github.com/guantong-net/guantong/fusion"
@@ -30,8 +28,10 @@ func (s *contactRoutes) subject() subject {
 					"all entries, others their own."},
 			{pattern: "GET /contacts/export", handler: download("text/csv", s.exportContacts), right: identity.Export,
 				query: "own",
-				summary: "The address book as a CSV file that can be imported again. `own=1` leaves out the units of " +
-					"other sites, such as their members of shared groups."},
+				summary: "The address book as a CSV file that can be imported again, with groups, log-ins and " +
+					"extensions, but no passwords. An apostrophe stands before a cell that a spreadsheet would " +
+					"change. `own=1` leaves out the units of other sites, such as their members of " +
+					"shared groups."},
 			{pattern: "GET /contacts/{n}", handler: answer(s.getContact),
 				summary: "One entry of the address book. It is empty if the unit has none."},
 			{pattern: "GET /contacts/{n}/telephones", handler: answer(s.listTelephones),
@@ -126,89 +126,15 @@ func (s *contactRoutes) exportContacts(w http.ResponseWriter, r *http.Request) e
 		return dispatch.Lacks(identity.TalkAnywhere)
 	}
 	q := query{r: r}
-	var rows [][]string
-	err := s.record.View(func(v *state.View) error {
-		site, err := v.Site()
-		if err != nil {
-			return err
-		}
-		units, err := v.Units()
-		if q.flag("own") {
-			units = slices.DeleteFunc(units, func(u state.Unit) bool {
-				return !u.Number.InBook() && u.Number.Site() != site.Number
-			})
-		}
-		for _, u := range units {
-			if err != nil {
-				return err
-			}
-			if u.Revoked || u.Kind == state.GatewayUnit {
-				continue
-			}
-			var x state.Contact
-			x, err = v.Contact(u.Number)
-			number := u.Number.String()
-			if u.Number.InBook() { // a person who is only in the address book has just a placeholder number
-				number = ""
-			}
-			radios, cards := roster.SplitRadios(x.Radios)
-			rows = append(rows, []string{number, u.Name, kindName(u.Kind), u.Org, x.Duty, strings.Join(x.Mobiles, "、"),
-				string(x.Division), mentionOf(v, x.Deputy), mentionOf(v, x.Superior), cellOf(radios, ""),
-				cellOf(cards, state.BeidouSystem+":")})
-		}
-		return err
-	})
+	export := roster.Export{OwnOnly: q.flag("own"),
+		Mask: func(x state.Contact) state.Contact { return s.masks.Masked(actorOf(r), x) }}
+	table, err := view(s, export.Read)
 	if err != nil {
 		return err
 	}
 	s.audit.Action(actorOf(r), "contacts.export", "", "")
 	w.Header().Set("Content-Type", "text/csv; charset=utf-8")
 	w.Header().Set("Content-Disposition", `attachment; filename="contacts.csv"`)
-	if _, err := w.Write([]byte("\uFEFF")); err != nil { // the BOM tells spreadsheets that this is UTF-8
-		return nil // the client has gone
-	}
-	out := csv.NewWriter(w)
-	// Number, name, kind, organisation, duty, mobiles, division code, deputy, superior, radios, Beidou cards.
-	header := []string{"号码", "姓名", "类型", "单位", "职务", "手机", "区划代码", "替补", "上级", "电台号", "北斗卡号"}
-	const always = 6 // the later columns are omitted if they are empty
-	fillsLast := func(row []string) bool { return row[len(header)-1] != "" }
-	for len(header) > always && !slices.ContainsFunc(rows, fillsLast) {
-		header = header[:len(header)-1]
-	}
-	_ = out.Write(header)
-	for _, row := range rows {
-		row = row[:len(header)]
-		for i := range row {
-			row[i] = input.ToCell(row[i])
-		}
-		_ = out.Write(row)
-	}
-	out.Flush()
+	_ = table.WriteCSV(w) // it fails only if the client has gone
 	return nil
-}
-
-// cellOf lists radios, without the prefix that their column stands for.
-func cellOf(radios []state.Radio, prefix string) string {
-	var list []string
-	for _, r := range radios {
-		list = append(list, strings.TrimPrefix(string(r), prefix))
-	}
-	return strings.Join(list, "、")
-}
-
-// kindName gives the Chinese word for a person, a telephone or a terminal.
-func kindName(k state.UnitKind) string {
-	return map[state.UnitKind]string{state.PersonUnit: "人员", state.PhoneUnit: "话机", state.TerminalUnit: "终端"}[k]
-}
-
-// mentionOf names a person so that the import tells them from namesakes.
-func mentionOf(v *state.View, n fusion.Number) string {
-	u, err := v.Unit(n)
-	if err != nil || u.Revoked {
-		return ""
-	}
-	if c, _ := v.Contact(n); n.InBook() && len(c.Mobiles) > 0 {
-		return u.Name + " " + c.Mobiles[0]
-	}
-	return u.Name + " " + n.String()
 }

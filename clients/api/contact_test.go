@@ -58,12 +58,12 @@ func TestMobileNumbersAreForThoseWhoCallPeople(t *testing.T) {
 func TestTheAddressBookIsExportedByThoseWhoMayExportAndImportedAgain(t *testing.T) {
 	h := addressBookSite(t)
 	dave := login(t, h, "dave")
-	must[wire.ImportReply](t)(dave.Import(t.Context(), strings.NewReader("号码,姓名,单位,部门,职务,手机\n2001,=alice,应急局,指挥中心,主任,13857712345、13957754321\n"), false))
+	must[wire.ImportReply](t)(dave.Import(t.Context(), strings.NewReader("号码,姓名,单位,部门,职务,手机\n3001,=alice,应急局,指挥中心,主任,13857712345、13957754321\n"), false))
 	if code, _ := fetch(t, h, "dave", "/contacts/export"); code != http.StatusForbidden {
 		t.Errorf("an administrator without the right to export gets %d", code)
 	}
 	code, text := fetch(t, h, "dora", "/contacts/export")
-	if code != http.StatusOK || !strings.Contains(text, "12001,'=alice,人员,应急局/指挥中心,主任,13857712345、13957754321\n") {
+	if code != http.StatusOK || !strings.Contains(text, "13001,'=alice,人员,应急局/指挥中心,主任,13857712345、13957754321,") {
 		t.Errorf("%d %s", code, text)
 	}
 	again := must[wire.ImportReply](t)(dave.Import(t.Context(), strings.NewReader(text), true))
@@ -77,7 +77,7 @@ func TestAnExportOfOwnPeopleLeavesOutOtherSites(t *testing.T) {
 	addTelephoneOfSite9(t, h)
 	_, all := fetch(t, h, "dora", "/contacts/export")
 	_, own := fetch(t, h, "dora", "/contacts/export?own=1")
-	if want := strings.Replace(all, "90821,县话机,人员,,,\n", "", 1); own != want || own == all {
+	if want := strings.Replace(all, "90821,县话机,人员"+strings.Repeat(",", 13)+"\n", "", 1); own != want || own == all {
 		t.Errorf("all:\n%s\nown:\n%s", all, own)
 	}
 }

@@ -32,12 +32,12 @@ func TestDeputiesAndSuperiorsAreImportedAndExported(t *testing.T) {
 	const list = "姓名,手机,替补,上级\n东岭镇长,,陈伟 13900000012,南湾镇长\n陈伟,13900000011,,无此人\n" +
 		"陈伟,13900000012,,\n西溪乡长,13900000003,陈伟,\n"
 	for _, check := range []bool{true, false} {
-		if got := load(list, check); got != "change name_only,create other_unknown,create ,same other_ambiguous," {
+		if got := load(list, check); got != "change ,create other_unknown,create ,same other_ambiguous," {
 			t.Error(got)
 		}
 	}
 	_, export := fetch(t, h, "dora", "/contacts/export")
-	if !strings.Contains(export, "东岭镇长,人员,云溪县/东岭镇,镇长,13900000001,331124100000,陈伟 12010,南湾镇长 12008") {
+	if !strings.Contains(export, "东岭镇长,人员,云溪县/东岭镇,镇长,13900000001,331124100,陈伟 12010,南湾镇长 12008") {
 		t.Error(export)
 	}
 	if got := load(export, true); got == "" || strings.ReplaceAll(got, "same ,", "") != "" {

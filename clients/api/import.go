@@ -38,8 +38,10 @@ func (s *importRoutes) subject() subject {
 			{pattern: "DELETE /imports/{id}", handler: answer(s.dropImport),
 				summary: "Stop an import, or discard its list. Rows that were imported stay."},
 			{pattern: "GET /imports/{id}/rows", handler: answer(s.listImportRows), query: "wrong cursor limit",
-				summary: "The rows of a list, each with its result. `wrong=1` gives only rows with an error or a " +
-					"warning."},
+				summary: "The rows of a list, each with its result. `wrong=1` gives only rows with an error, a " +
+					"warning or a question."},
+			{pattern: "POST /imports/{id}/answers", handler: withBody(s.answerImport), limit: maxAnswers,
+				summary: "Say whom the rows with a `question` mean. The list is then checked again."},
 			{pattern: "POST /imports/{id}/groups", handler: withKey(s, s.addImportGroups),
 				right: identity.AdminObjects, limit: 1 << 10,
 				summary: "Create the `missing_groups` of a checked list, which is then checked again."},
@@ -51,11 +53,11 @@ func (s *importRoutes) subject() subject {
 			{pattern: "POST /imports/{id}/printed", handler: answer(s.markSheetsPrinted), limit: 1 << 10,
 				summary: "Mark the account sheets as printed. Their passwords can't be fetched again."},
 			{pattern: "POST /import", handler: upload("text/csv", answer(s.importNow)),
-				limit: maxImport, timeout: importTimeout, query: "check own",
+				limit: maxImport, timeout: importTimeout, query: "check own answers",
 				summary: "Import units, contacts, users, extensions and memberships from a CSV file. Nothing is " +
-					"imported if a row is wrong, or with `check=1`. A row without a number means the person of that " +
-					"name, or a new one. `own=1` imports the parts that you have the right to change, and names " +
-					"those left to another administrator."},
+					"imported if a row is wrong, or with `check=1`. If it isn't sure whom a row means, the row has a " +
+					"`question`: send the file again with `answers=ID:NUMBER,ID:new`. `own=1` imports the parts " +
+					"that you have the right to change, and names those left to another administrator."},
 		},
 		sweep: s.imports.Sweep,
 		stop:  s.imports.Stop,
@@ -65,6 +67,7 @@ func (s *importRoutes) subject() subject {
 const (
 	maxList       = 32 << 20 // octets of a file that is imported in the background
 	maxImport     = 2 << 20  // octets of one that is imported at once
+	maxAnswers    = 4 << 20  // octets; enough for a question in each row
 	importTimeout = 5 * time.Minute
 	uploadTimeout = 15 * time.Minute // enough for 50 MB at 512 kbit/s
 	// downloadTimeout and exportTimeout limit how long a slow client may take for a file.
@@ -141,6 +144,14 @@ func (s *importRoutes) addImportGroups(r *http.Request, id fusion.ID, q wire.Imp
 	return x.AddGroups(r.Context(), id, q)
 }
 
+func (s *importRoutes) answerImport(r *http.Request, q wire.ImportAnswers) (wire.Import, error) {
+	x, err := s.findImport(r)
+	if err != nil {
+		return wire.Import{}, err
+	}
+	return x.Answer(q)
+}
+
 func (s *importRoutes) listImportRows(r *http.Request) (page[wire.ImportLine], error) {
 	x, err := s.findImport(r)
 	q := query{r: r}
@@ -197,6 +208,10 @@ func (s *importRoutes) importNow(r *http.Request) (wire.ImportReply, error) {
 		return wire.ImportReply{}, readError(err)
 	}
 	q := query{r: r}
-	o := imports.Options{CheckOnly: q.flag("check"), OwnParts: q.flag("own")}
+	o := imports.Options{CheckOnly: q.flag("check"), OwnParts: q.flag("own"), Answers: map[string]string{}}
+	for pair := range strings.SplitSeq(strings.Join(r.URL.Query()["answers"], ","), ",") {
+		question, answer, _ := strings.Cut(pair, ":")
+		o.Answers[question] = answer
+	}
 	return s.imports.AtOnce(r.Context(), actorOf(r), id, file, o)
 }

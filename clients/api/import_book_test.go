@@ -35,9 +35,9 @@ func TestPeopleOfTheAddressBookGetANumberWhenTheyNeedOne(t *testing.T) {
 	for _, test := range []struct{ list, wantAction, people string }{
 		{"姓名,手机\n孟川,13900001111\n", "same", "20000001 孟川 交通局 科长"},
 		{"姓名,登录名\n孟川,mc\n", "change", "12006 孟川 交通局 科长"},
-		{"姓名,职务,通话组\n孟川,局长,1001\n", "change", "12006 孟川 交通局 局长"},
+		{"姓名,手机,职务,通话组\n孟川,13900001111,局长,1001\n", "change", "12006 孟川 交通局 局长"},
 		{"号码,姓名,手机\n3001,孟川,13900001111\n", "change", "13001 孟川 交通局 科长"},
-		{"号码,姓名,单位\n3001,孟川,水利局\n", "create", "13001 孟川 水利局 , 20000001 孟川 交通局 科长"},
+		{"号码,姓名,单位,手机\n3001,孟川,水利局,13900002222\n", "create", "13001 孟川 水利局 , 20000001 孟川 交通局 科长"},
 	} {
 		t.Run(test.list, func(t *testing.T) {
 			dave := login(t, addressBookSite(t), "dave")

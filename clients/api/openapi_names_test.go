@@ -135,6 +135,7 @@ var operationIDs = map[string]string{
 	"GET /healthz":                       "getHealth",
 	"GET /hls/{ticket}/{file}":           "getHlsByTicket",
 	"POST /import":                       "importPeople",
+	"POST /imports/{id}/answers":         "answerImport",
 	"POST /imports/{id}/groups":          "setImportGroups",
 	"POST /imports/{id}/printed":         "markImportPrinted",
 	"GET /incidents/items":               "listOpenIncidentItems",

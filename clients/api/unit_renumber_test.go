@@ -33,7 +33,9 @@ func TestAVolunteerHasAnIDUntilANumberIsGiven(t *testing.T) {
 	if got := members(); len(got) != 3 || got[2] != p.Unit || !p.Unit.Undialled() {
 		t.Fatalf("%s is among %v", p.Unit, got)
 	}
-	check := must[wire.ImportReply](t)(dave.Import(t.Context(), strings.NewReader("姓名,号码\n王芳,3001\n"), true))
+	const list = "姓名,号码\n王芳,3001\n"
+	question := importAnswering(t, h, dave, list, "").Rows[0].Question // she has typed her name herself
+	check := importAnswering(t, h, dave, list, question.ID+":"+p.Unit.String())
 	if check.Rows[0].Error != "has_id" {
 		t.Errorf("a list would make a second person: %+v", check.Rows)
 	}

@@ -16,7 +16,8 @@ const maxRowsAtOnce = 2000
 // Options say how AtOnce treats a list.
 type Options struct {
 	CheckOnly bool
-	OwnParts  bool // skip the parts of a row that the caller may not change, and don't refuse them
+	OwnParts  bool              // skip the parts of a row that the caller may not change, and don't refuse them
+	Answers   map[string]string // by the questions' IDs
 }
 
 // AtOnce imports a short list, and returns when it is in the record. It imports nothing if a row is wrong.
@@ -33,11 +34,11 @@ func (s *Service) AtOnce(
 	if len(list.Ignored) > 0 {
 		return wire.ImportReply{}, fusion.E(fusion.BadRequest, "unknown_column",
 			"no column %q; there are number, name, kind, org, department, "+
-				"duty, mobile, user, roles, extension, class, groups, division, deputy, superior",
+				"duty, mobile, user, roles, extension, class, groups, division, deputy, superior, radio, beidou",
 			input.Excerpt(list.Ignored[0]))
 	}
 	im := s.newImport(c, id, list)
-	im.OwnParts = o.OwnParts
+	im.OwnParts, im.Answers = o.OwnParts, o.Answers
 	return s.importRows(ctx, c, im, o.CheckOnly)
 }
 

@@ -60,6 +60,15 @@ func (x Import) Start() (wire.Import, error) {
 	return x.job.state(), nil
 }
 
+// Answer says whom the rows with a question mean, and checks the list again.
+func (x Import) Answer(q wire.ImportAnswers) (wire.Import, error) {
+	if err := x.checkLocal(); err != nil {
+		return wire.Import{}, err
+	}
+	err := x.job.answer(x.caller, q.Answers)
+	return x.job.state(), err
+}
+
 // Drop stops the import, or drops a list that isn't being imported.
 func (x Import) Drop() error {
 	if err := x.checkLocal(); err != nil {
@@ -69,8 +78,8 @@ func (x Import) Drop() error {
 	return nil
 }
 
-// Rows gives a page of the list's rows, or of those with an error or a warning. next is the following page's
-// first row, or 0 after the last page.
+// Rows gives a page of the list's rows, or of those with an error, a warning or a question. next is the following
+// page's first row, or 0 after the last page.
 func (x Import) Rows(first, limit int, onlyWrong bool) (rows []wire.ImportLine, next int, _ error) {
 	if err := x.checkLocal(); err != nil {
 		return nil, 0, err
@@ -78,7 +87,8 @@ func (x Import) Rows(first, limit int, onlyWrong bool) (rows []wire.ImportLine, 
 	x.job.mu.Lock()
 	defer x.job.mu.Unlock()
 	for i, row := range x.job.rows {
-		if i < first || (onlyWrong && row.outcome.Error == "" && len(row.outcome.Warnings) == 0) {
+		flagged := row.outcome.Error != "" || len(row.outcome.Warnings) > 0 || row.outcome.Question != nil
+		if i < first || (onlyWrong && !flagged) {
 			continue
 		}
 		if len(rows) == limit {

@@ -36,7 +36,8 @@ type job struct {
 	outcomes map[string]*wire.ImportRow // shared by all rows with the same result; see rowResult
 	lastUsed time.Time                  // when somebody last asked for the list
 
-	missingGroups map[string]bool // the compact forms of info.MissingGroups
+	missingGroups map[string]bool   // the compact forms of info.MissingGroups
+	answers       map[string]string // by the questions' IDs; they change only while the list is "checked"
 }
 
 // change changes the job's state under its lock.
@@ -69,7 +70,7 @@ func (j *job) refuse(err error) {
 func (j *job) newImport() roster.Import {
 	im := j.service.newImport(j.caller, j.info.ID, j.list)
 	im.OwnParts = true // parts of a row that this user may not change are left to other administrators
-	im.Again = j.waitToRetry
+	im.Again, im.Answers = j.waitToRetry, j.answers
 	return im
 }
 
@@ -110,7 +111,10 @@ type rowResult struct {
 
 func (j *job) resultOf(r *wire.ImportRow) rowResult {
 	outcome := wire.ImportRow{Action: r.Action, Error: r.Error, Detail: r.Detail, Warning: r.Warning,
-		Warnings: r.Warnings, Left: r.Left}
+		Warnings: r.Warnings, Left: r.Left, Column: r.Column, Value: r.Value, Question: r.Question}
+	if r.Question != nil { // no other row has the same
+		return rowResult{r.Number, &outcome}
+	}
 	key := fmt.Sprint(outcome)
 	if j.outcomes[key] == nil {
 		j.outcomes[key] = &outcome
@@ -138,6 +142,7 @@ func (j *job) addResults(results []roster.Result) {
 			countIf(&i.New, r.Action == "create")
 			countIf(&i.Changed, r.Action == "change")
 			countIf(&i.Errors, r.Error != "")
+			countIf(&i.Questions, r.Question != nil && r.Question.Answer == "")
 			countIf(&i.Warned, len(r.Warnings) > 0)
 			countIf(&i.Left, len(r.Left) > 0) // rows with parts that are left to another administrator
 		}
@@ -160,6 +165,10 @@ func (j *job) begin(c *dispatch.Actor) error {
 	if j.info.State == "reading" {
 		return fusion.E(fusion.Conflict, "import_not_ready", "the list is still being checked")
 	}
+	if j.info.State == "checked" && j.info.Questions > 0 {
+		return fusion.E(fusion.Conflict, "import_not_ready", "it isn't sure whom %d of the rows mean: read their "+
+			"questions at GET /imports/{id}/rows, and answer with POST /imports/{id}/answers", j.info.Questions)
+	}
 	if j.info.State != "checked" || j.info.Errors > 0 {
 		return fusion.E(fusion.Conflict, "import_not_ready",
 			"only a list in which nothing is wrong can be imported, and once")
@@ -175,7 +184,7 @@ func (j *job) begin(c *dispatch.Actor) error {
 // restart discards the check's results, since the next state counts the rows afresh. j.mu is held.
 func (j *job) restart(next string) {
 	i := &j.info
-	i.State, i.MissingGroups = next, nil
+	i.State, i.MissingGroups, i.Questions = next, nil, 0
 	i.Done, i.New, i.Changed, i.Errors, i.Warned, i.Left = 0, 0, 0, 0, 0, 0
 	j.rows = j.rows[:0]
 	clear(j.missingGroups)
@@ -292,4 +301,38 @@ func (j *job) claimMissingGroups(c *dispatch.Actor) (names []string, people []fu
 	}
 	j.restart("reading")
 	return names, people, nil
+}
+
+// answer takes the answers to the list's questions, and checks the list again. It passes over other answers.
+func (j *job) answer(c *dispatch.Actor, answers map[string]string) error {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	if j.info.By != c.User.Name {
+		return fusion.E(fusion.NotAllowed, "list_of_other", "%s has chosen this list", j.info.By)
+	}
+	if j.info.State != "checked" {
+		if hasAll(j.answers, answers) { // a repeated request
+			return nil
+		}
+		return fusion.E(fusion.Conflict, "import_not_ready", "only a checked list takes answers")
+	}
+	for _, row := range j.rows {
+		if q := row.outcome.Question; q != nil && answers[q.ID] != "" {
+			j.answers[q.ID] = answers[q.ID]
+		}
+	}
+	j.restart("reading")
+	if !j.service.Go(j.checkRows) {
+		return errStopping
+	}
+	return nil
+}
+
+func hasAll(have, wanted map[string]string) bool {
+	for key, value := range wanted {
+		if have[key] != value {
+			return false
+		}
+	}
+	return true
 }

@@ -63,7 +63,7 @@ func (s *Service) Upload(
 		return wire.Import{}, err
 	}
 	j := &job{service: s, caller: c, lastUsed: s.Now(), outcomes: make(map[string]*wire.ImportRow),
-		missingGroups: make(map[string]bool)}
+		missingGroups: make(map[string]bool), answers: make(map[string]string)}
 	j.info = wire.Import{ID: id, Name: name, By: c.User.Name, At: state.MillisOf(s.Now()), State: "reading"}
 	j.ctx, j.stop = context.WithCancel(context.WithoutCancel(ctx))
 	if err := s.lists.add(j); err != nil {

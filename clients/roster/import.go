@@ -19,6 +19,8 @@ type Import struct {
 	ID       fusion.ID // passwords are made from it
 	List     *List
 	OwnParts bool // leave the parts that the administrator may not change to other administrators
+	// Answers say whom the rows with a question mean, by the questions' IDs.
+	Answers map[string]string
 
 	// Administrator reads the importing user's present rights, which may change during a long import.
 	Administrator func(*state.View) (Administrator, error)
@@ -26,7 +28,8 @@ type Import struct {
 	// whether to try again. It may be nil.
 	Again func(error) bool
 
-	people *rosterfile.People // nil unless the list names deputies or superiors
+	matches map[int]match      // by the rows' serials
+	people  *rosterfile.People // nil unless the list names deputies or superiors
 }
 
 // Server is what an import needs of the server.
@@ -80,9 +83,17 @@ func resultsOf(plans []*rowPlan) []Result {
 	return results
 }
 
+// prepared returns the import with all that needs a look at the whole list.
+func (im Import) prepared(ctx context.Context) (_ Import, err error) {
+	if im.matches, err = im.matchRows(ctx); err != nil {
+		return im, err
+	}
+	return im.withPeople(ctx)
+}
+
 // Check finds out what Apply would do with each person. It passes the results to the callback in batches.
 func (im Import) Check(ctx context.Context, each func([]Result)) error {
-	im, err := im.withPeople(ctx)
+	im, err := im.prepared(ctx)
 	if err != nil {
 		return err
 	}
@@ -94,7 +105,7 @@ func (im Import) Check(ctx context.Context, each func([]Result)) error {
 
 // Apply imports the people in batches. The function note may add a command to each batch.
 func (im Import) Apply(ctx context.Context, note NoteFunc, each func([]Result)) error {
-	im, err := im.withPeople(ctx)
+	im, err := im.prepared(ctx)
 	if err != nil {
 		return err
 	}
@@ -138,8 +149,6 @@ func (im Import) renumber(plans []*rowPlan) (replanned []*rowPlan, err error) {
 		if !p.lostNumberRace() && !p.lostRadio() {
 			continue
 		}
-		// Release the person's old entry in the address book, so that the new plan can match it again.
-		delete(p.numbering.taken, p.bookNumber)
 		err := im.Record.View(func(v *state.View) error {
 			fresh, err := p.plan(v, p.person)
 			if err == nil {

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -20,20 +22,18 @@ func (p *rowPlan) readContact(v *state.View, n fusion.Number, person *Person) er
 	if err != nil {
 		return err
 	}
-	if p.onlyNameAgrees(old, person) {
-		p.warn("name_only", "only the name agrees: if this is a namesake, give the organisation or a free number")
-	}
 	updated := old
 	if renumbered {
 		updated.Unit, updated.Revision = n, 0
 	}
 	if cell := person.Cells[Mobile]; cell != "" {
-		if updated.Mobiles, err = ReadTelephones([]string{cell}); err != nil {
-			return err
+		if updated.Mobiles, err = readMobiles(cell, old.Mobiles); err != nil {
+			return cellError{err, Mobile, cell}
 		}
 		updated.Mobiles = withMergedMobiles(v, old, updated.Mobiles)
-		matchedByName := person.Cells[Number] == ""
-		p.checkMobiles(old.Mobiles, updated.Mobiles, matchedByName)
+		if i := slices.IndexFunc(updated.Mobiles, oddMobile.MatchString); i >= 0 && !isMasked(cell) {
+			p.warn("mobile_odd", "%q is no mobile number of 11 digits", updated.Mobiles[i])
+		}
 	}
 	if updated.Radios, err = p.readRadios(v, old, person); err != nil {
 		return err
@@ -41,11 +41,9 @@ func (p *rowPlan) readContact(v *state.View, n fusion.Number, person *Person) er
 	updated.Duty = p.readDuty(old.Duty, person)
 	if cell := person.Cells[Division]; cell != "" {
 		if updated.Division, err = ReadDivision(cell); err != nil {
-			return err
+			return cellError{err, Division, cell}
 		}
-		if old.Division != "" && updated.Division != old.Division {
-			p.warn("division_replaced", "the division %q is replaced", string(old.Division))
-		}
+		p.checkDivision(old.Division, updated.Division)
 	}
 	unchanged := updated.Duty == old.Duty && updated.Division == old.Division &&
 		slices.Equal(updated.Mobiles, old.Mobiles) && slices.Equal(updated.Radios, old.Radios)
@@ -60,38 +58,52 @@ func (p *rowPlan) readContact(v *state.View, n fusion.Number, person *Person) er
 	return nil
 }
 
-// onlyNameAgrees reports whether a row was taken for a known person, although just one of the two has a telephone
-// and the row names no organisation.
-func (p *rowPlan) onlyNameAgrees(known state.Contact, person *Person) bool {
-	matchedByName := p.reply.Action != "create" && person.Cells[Number] == ""
-	if !matchedByName {
-		return false
+// checkDivision questions a code that is replaced, or lies outside the site's division, as when digits are swapped.
+func (p *rowPlan) checkDivision(old, updated warning.Division) {
+	if p.division != "" && !p.division.Contains(updated) && !updated.Contains(p.division) {
+		p.warnOfCell("division_outside", Division, shortCode(updated),
+			"%q lies outside this site's division %s: is it mistyped?", shortCode(updated), shortCode(p.division))
 	}
-	namesNoOrg := person.Org("")+person.SectionOrg() == ""
-	listHasTelephones := p.numbering.hasMobiles
-	justOneHasTelephone := (len(known.Mobiles) == 0) != (person.Cells[Mobile] == "")
-	return namesNoOrg && listHasTelephones && justOneHasTelephone
+	if old != "" && updated != old {
+		p.warn("division_replaced", "the division %q is replaced", string(old))
+	}
+}
+
+// readMobiles reads a row's telephones. A stored number stays if the cell has it masked, or without the zero or the
+// plus that a spreadsheet drops.
+func readMobiles(cell string, stored []string) ([]string, error) {
+	listed, ok := input.Telephones(cell)
+	if !ok {
+		return ReadTelephones([]string{cell}) // for its refusal
+	}
+	for i, number := range dispatch.Unmasked(listed, stored) {
+		if slices.Contains(stored, number) {
+			continue
+		}
+		if isMasked(number) {
+			return nil, badRow("masked_telephone", "%q has hidden digits: write the whole number", number)
+		}
+		if k := slices.IndexFunc(stored, func(s string) bool { return strings.TrimLeft(s, "0+") == number }); k >= 0 {
+			listed[i] = stored[k]
+		}
+	}
+	return ReadTelephones(listed)
+}
+
+// withMergedMobiles keeps the numbers of a person who has had several entries, since a row has those of only one.
+func withMergedMobiles(v *state.View, old state.Contact, listed []string) []string {
+	all := v.SamePerson(old.Unit)
+	onlyGotAnID := len(all) == 2 && all[1].InBook() && all[0].Undialled()
+	isNew := func(t string) bool { return !slices.Contains(old.Mobiles, t) }
+	if len(all) == 1 || onlyGotAnID || slices.ContainsFunc(listed, isNew) {
+		return listed
+	}
+	return old.Mobiles
 }
 
 // oddMobile is a mobile number with too few or too many digits, or a short number such as 661234, which works
 // only within a mobile operator's group plan.
 var oddMobile = regexp.MustCompile(`^(1[3-9](\d{6,8}|\d{10,11})|6\d{4,5})$`)
-
-// checkMobiles warns of numbers that would reach nobody, and of a row that puts one person in another's place.
-func (p *rowPlan) checkMobiles(old, updated []string, byName bool) {
-	if i := slices.IndexFunc(updated, oddMobile.MatchString); i >= 0 {
-		p.warn("mobile_odd", "%q is no mobile number of 11 digits", updated[i])
-	}
-	shared := slices.ContainsFunc(updated, func(n string) bool { return slices.Contains(old, n) })
-	switch {
-	case len(old) == 0 || shared:
-	case p.formerName != "":
-		p.warn("replaces", "the number was that of %q, whose name and telephone are replaced", p.formerName)
-	case byName:
-		p.warn("mobile_replaced", "%q is replaced: if this is a namesake, give the organisation or a free number",
-			p.Mask(old[0]))
-	}
-}
 
 // ReadDivision reads a division's code as people write it. It may be empty.
 func ReadDivision(written string) (warning.Division, error) {

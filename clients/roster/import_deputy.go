@@ -50,10 +50,16 @@ func (im Import) withPeople(ctx context.Context) (Import, error) {
 // withOthers returns a contact with a row's deputy and superior. It reports the cells that don't name exactly one.
 func withOthers(people rosterfile.People, c state.Contact, x *Person, unclear func(why, cell string)) state.Contact {
 	find := func(cell string, old fusion.Number) fusion.Number {
+		if cell == mention(people.Person(old).Name, old) {
+			return old
+		}
 		var units []fusion.Number
 		mentions := people.Mentions(cell)
 		for _, m := range mentions {
-			found, _ := people.Find(m, people.Person(c.Unit).Org)
+			found, otherNumber := people.Find(m, people.Person(c.Unit).Org)
+			if otherNumber && !slices.Contains(found, old) {
+				continue // the cell may mean a namesake
+			}
 			units = append(units, slices.DeleteFunc(found, func(n fusion.Number) bool { return n == c.Unit })...)
 		}
 		switch {

@@ -2,8 +2,7 @@ package roster
 
 import (
 	"cmp"
-	"slices"
-	"strings"
+	"strconv"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/input"
@@ -17,19 +16,14 @@ import (
 // unusedNumberKind is the result of View.KindOf for a number that nothing uses.
 const unusedNumberKind = ""
 
-// numbering gives numbers to the people of a list. Ordinary address lists have no numbers: their people are
-// found by name, or are new.
+// numbering gives numbers to the people of a list who need one.
 type numbering struct {
-	site         fusion.Site
-	free         *FreeNumbers
-	unitsByName  map[string][]fusion.Number // units by name, for the names in the list
-	mergedByName map[string][]state.Unit    // entries that were merged into others
-	taken        map[fusion.Number]bool     // used by others in the list
-	full         bool                       // no number is left
-	useBook      bool                       // people who needn't be dialled get a number from the address book's range
-	useIDs       bool                       // people who needn't be dialled, but are reached, get an undialled ID
-	lastID       fusion.Number
-	hasMobiles   bool // somebody in the list has a telephone
+	free    *FreeNumbers
+	taken   map[fusion.Number]bool // used by others in the list
+	full    bool                   // no number is left
+	useBook bool                   // people who needn't be dialled get a number from the address book's range
+	useIDs  bool                   // people who needn't be dialled, but are reached, get an undialled ID
+	lastID  fusion.Number
 }
 
 func newNumbering(v *state.View, site fusion.Site, dialPlan emergency.Plan, list *List) (*numbering, error) {
@@ -37,89 +31,64 @@ func newNumbering(v *state.View, site fusion.Site, dialPlan emergency.Plan, list
 	if err != nil {
 		return nil, err
 	}
-	m := &numbering{
-		site: site, free: free, unitsByName: make(map[string][]fusion.Number), taken: make(map[fusion.Number]bool),
-		mergedByName: make(map[string][]state.Unit),
-	}
+	m := &numbering{free: free, taken: make(map[fusion.Number]bool)}
 	unnumbered, reached := 0, 0
 	for i := range list.Len() {
 		person := list.At(i)
-		m.unitsByName[person.Name()] = nil // marks the name as listed; its units are added below
-		m.hasMobiles = m.hasMobiles || person.Cells[Mobile] != ""
-		if n, err := fusion.ParseAddress(input.Number(person.Cells[Number]), site); err == nil {
+		n, _ := readNumber(person.Cells[Number], site)
+		m.taken[n] = true
+		switch {
+		case n != 0 && !n.InBook():
 			m.free.markUsed(n, false) // false: don't continue the search for free numbers behind n
-			m.taken[n] = true
-		} else if !person.Reached() {
-			unnumbered++
-		} else {
+		case person.Reached():
 			reached++
+		default:
+			unnumbered++
 		}
-	}
-	err = v.EachUnit(func(u state.Unit) {
-		if namesakes, listed := m.unitsByName[u.Name]; listed && !u.Revoked {
-			m.unitsByName[u.Name] = append(namesakes, u.Number)
-		} else if listed && u.Into != 0 && !u.SelfNamed {
-			m.mergedByName[u.Name] = append(m.mergedByName[u.Name], u)
-		}
-	})
-	if err != nil {
-		return nil, err
 	}
 	m.useBook, m.useIDs = free.scarceWith(unnumbered+reached), free.scarceWith(reached)
 	return m, nil
 }
 
-// numberFor returns a person's number. If the person was only in the address book and now gets a number that
-// can be dialled, bookNumber is the old number. Otherwise it is 0.
-func (m *numbering) numberFor(v *state.View, person *Person) (n, bookNumber fusion.Number, err error) {
-	if text := person.Cells[Number]; text != "" {
-		n, err := fusion.ParseAddress(input.Number(text), m.site)
-		if err != nil || n == state.DutyRoom(n) {
-			return 0, 0, badRow("bad_number", "%q is no number", input.Excerpt(text))
-		}
-		bookNumber, err := m.findInBook(v, n, person)
-		return n, bookNumber, err
-	}
-	n, err = m.findExisting(v, person)
-	isNew := n == 0
-	switch {
-	case err != nil:
-		return 0, 0, err
-	case n.InBook() && person.Reached():
-		bookNumber = n
-		n, err = m.nextFor(v, person)
-	case isNew && m.useBook && !person.Reached():
-		n, err = m.nextInBook(v)
-	case isNew:
-		n, err = m.nextFor(v, person)
-	}
-	if err != nil {
-		return 0, 0, err
-	}
-	m.taken[n], m.taken[bookNumber] = true, true
-	return n, bookNumber, nil
-}
-
-// findInBook returns the address book's number of a person to whom the list gives the unused number n, or 0.
-func (m *numbering) findInBook(v *state.View, n fusion.Number, person *Person) (fusion.Number, error) {
-	if !slices.ContainsFunc(m.unitsByName[person.Name()], func(n fusion.Number) bool { return !n.Valid() }) {
+// readNumber reads the number of a row, which may be one of the address book. It returns 0 for an empty cell.
+func readNumber(cell string, site fusion.Site) (fusion.Number, error) {
+	if cell == "" {
 		return 0, nil
 	}
-	if kind, err := v.KindOf(n); err != nil || kind != unusedNumberKind {
-		return 0, err
+	digits := input.Number(cell)
+	if n, err := strconv.ParseUint(digits, 10, 32); err == nil && fusion.Number(n).InBook() {
+		return fusion.Number(n), nil
 	}
-	bookNumber, err := m.findExisting(v, person)
-	if err != nil && fusion.FaultOf(err) == fusion.Broken { // the record can't be read
-		return 0, err
+	n, err := fusion.ParseAddress(digits, site)
+	if err != nil || n == state.DutyRoom(n) {
+		return 0, badRow("bad_number", "%q is no number", input.Excerpt(cell))
 	}
-	if err == nil && bookNumber.Undialled() {
-		return 0, badRow("has_id", "this person has the ID %s: give them the number on the page of units", bookNumber)
+	return n, nil
+}
+
+// numberFor returns a person's number. If the person was only in the address book and now gets a number that
+// can be dialled, bookNumber is the old number. Otherwise it is 0.
+func (m *numbering) numberFor(v *state.View, person *Person, who match) (n, bookNumber fusion.Number, err error) {
+	wantsNumber := who.wanted != 0 && !who.wanted.InBook()
+	switch {
+	case who.known.InBook() && wantsNumber:
+		n, bookNumber = who.wanted, who.known
+	case who.known.InBook() && person.Reached():
+		bookNumber = who.known
+		n, err = m.nextFor(v, person)
+	case who.known.Undialled() && who.wanted.Valid():
+		err = badRow("has_id", "this person has the ID %s: give them the number on the page of units", who.known)
+	case who.known != 0:
+		n = who.known
+	case wantsNumber:
+		n = who.wanted
+	case !person.Reached() && (m.useBook || who.wanted.InBook()):
+		n, err = m.inBook(v, who.wanted)
+	default:
+		n, err = m.nextFor(v, person)
 	}
-	if err != nil || !bookNumber.InBook() {
-		return 0, nil // several people match, or none in the address book
-	}
-	m.taken[bookNumber] = true
-	return bookNumber, nil
+	m.taken[n] = true
+	return n, bookNumber, err
 }
 
 func (m *numbering) nextFor(v *state.View, person *Person) (n fusion.Number, err error) {
@@ -150,56 +119,20 @@ func (m *numbering) next(v *state.View) (fusion.Number, error) {
 	return 0, fusion.E(fusion.Full, "no_number_left", "all numbers of the site are used")
 }
 
-func (m *numbering) nextInBook(v *state.View) (fusion.Number, error) {
+// inBook gives a number of the address book: the wanted one, unless it is 0 or somebody had it before.
+func (m *numbering) inBook(v *state.View, wanted fusion.Number) (fusion.Number, error) {
+	if retired, err := v.Retired(wanted); err != nil || (wanted != 0 && !retired && isUnused(v, wanted)) {
+		return wanted, err
+	}
 	for n := m.free.nextInBook(); n != 0; n = m.free.nextInBook() {
-		if kind, err := v.KindOf(n); err != nil || kind == unusedNumberKind {
+		if kind, err := v.KindOf(n); err != nil || (kind == unusedNumberKind && !m.taken[n]) {
 			return n, err
 		}
 	}
 	return 0, fusion.E(fusion.Full, "no_number_left", "the address book is full")
 }
 
-// findExisting finds the person that a row without a number means. The name must match, the organisation and
-// telephone numbers must not contradict, and there must be only one such person. A shared telephone number
-// decides between namesakes. It returns 0 if nobody matches.
-func (m *numbering) findExisting(v *state.View, person *Person) (fusion.Number, error) {
-	mobiles, _ := input.Telephones(person.Cells[Mobile])
-	var sure, possible []fusion.Number
-	for _, n := range m.unitsByName[person.Name()] {
-		if m.taken[n] {
-			continue
-		}
-		u, err := v.Unit(n)
-		if err != nil && fusion.FaultOf(err) == fusion.NotFound {
-			continue
-		}
-		c, contactErr := v.Contact(n)
-		if err != nil || contactErr != nil {
-			return 0, cmp.Or(err, contactErr)
-		}
-		sharesTelephone := slices.ContainsFunc(mobiles, func(t string) bool { return slices.Contains(c.Mobiles, t) })
-		// person.Org(old) is the organisation that results when the row is applied to the old one, so Org("") is
-		// what the row itself says. SectionOrg is the organisation in the title above the row.
-		orgUnconfirmed := u.Org == "" || (person.Org("") == "" && !strings.Contains(u.Org, person.SectionOrg()))
-		otherOrg := u.Org != "" && person.Org(u.Org) != u.Org
-		bothHaveTelephones := len(mobiles) > 0 && len(c.Mobiles) > 0
-		contradicts := otherOrg || (bothHaveTelephones && orgUnconfirmed)
-		// The title above the row names a town, village or office that the unit's organisation doesn't.
-		otherPlace := u.Org != "" && orgUnconfirmed && placeSheet.MatchString(person.SectionOrg())
-		switch {
-		case u.Kind != person.UnitKind(): // never a match
-		case u.SelfNamed && person.Cells[Number] == "": // anybody can type a name, and must not get its groups by that
-		case sharesTelephone:
-			sure = append(sure, n)
-		case !contradicts && !otherPlace:
-			possible = append(possible, n)
-		}
-	}
-	if sure != nil {
-		possible = sure
-	}
-	if len(possible) > 1 {
-		return 0, fusion.E(fusion.Conflict, "several_people", "%s and %s have this name: add the number", possible[0], possible[1])
-	}
-	return cmp.Or(possible...), nil // the only match, or 0
+func isUnused(v *state.View, n fusion.Number) bool {
+	kind, err := v.KindOf(n)
+	return err == nil && kind == unusedNumberKind
 }

@@ -1,6 +1,8 @@
 package roster
 
 import (
+	"cmp"
+	"errors"
 	"slices"
 	"strings"
 	"unicode"
@@ -10,6 +12,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/warning"
 )
 
 // planner compares a list of people with the record, person by person in the order of the list.
@@ -17,6 +20,7 @@ type planner struct {
 	Import
 	admin         Administrator
 	site          state.Site
+	division      warning.Division // the site's own; it may be empty
 	numbering     *numbering
 	groupsByName  map[string][]fusion.Number
 	numberOwners  map[fusion.Number]int32 // the serial of the person who has each number
@@ -29,6 +33,7 @@ type planner struct {
 type rowPlan struct {
 	*planner
 	person       *Person
+	match        match
 	reply        wire.ImportRow
 	unit         *state.Unit
 	contact      *state.Contact
@@ -39,7 +44,6 @@ type rowPlan struct {
 	needsSecret  bool          // the extension gets a password
 	passwordHash string        // of the user
 
-	formerName    string // of a unit that the row renames
 	oldRadios     []state.Radio
 	replanned     int
 	missingGroups []string
@@ -63,6 +67,11 @@ func (im Import) newPlanner(v *state.View) (*planner, error) {
 		return nil, err
 	}
 	pl.hasRosters = revision != 0
+	place, err := v.Place()
+	if err != nil {
+		return nil, err
+	}
+	pl.division = state.DivisionOf(place.Code)
 	groups, err := v.Groups()
 	for _, g := range groups {
 		name := input.Compact(g.Name)
@@ -74,7 +83,8 @@ func (im Import) newPlanner(v *state.View) (*planner, error) {
 // plan plans what to do for a person. Refusals are noted in the plan's reply; an error means that the record
 // can't be read.
 func (pl *planner) plan(v *state.View, person *Person) (*rowPlan, error) {
-	p := &rowPlan{planner: pl, person: person, reply: wire.ImportRow{Sheet: person.Sheet, Line: person.Line, Name: person.Name()}}
+	p := &rowPlan{planner: pl, person: person, match: pl.matches[person.Serial]}
+	p.reply = wire.ImportRow{Sheet: person.Sheet, Line: person.Line, Name: person.Name()}
 	err := p.read(v, person)
 	if err == nil {
 		err = p.checkUnique()
@@ -101,17 +111,29 @@ func (p *rowPlan) read(v *state.View, person *Person) error {
 	case UnclearNames:
 		p.warn("names_unclear", "%q may be several people, and is taken as one", input.Excerpt(person.Cells[Name]))
 	}
-	if kept := p.numbering.mergedInto(v, person); kept != 0 {
-		p.reply.Number, p.reply.Action = kept, "same"
-		p.warn("merged", "this entry was merged into %s, so the row is skipped", kept)
+	for _, c := range person.failedColumns() {
+		p.warnOfCell("cell_error", c, "", "the column %s shows an error such as #N/A, and counts as empty", c.name())
+	}
+	if err := p.checkMatch(); err != nil {
+		return err
+	}
+	if p.match.merged { // the row must not undo the merge
+		p.reply.Number, p.reply.Action = v.CurrentNumber(p.match.known), "same"
+		p.warn("merged", "this entry was merged into %s, so the row is skipped", p.reply.Number)
 		return nil
 	}
-	n, bookNumber, err := p.numbering.numberFor(v, person)
+	n, bookNumber, err := p.numbering.numberFor(v, person, p.match)
 	if err != nil {
 		return err
 	}
 	p.reply.Number, p.bookNumber = n, bookNumber
 	if err := claim(p, p.numberOwners, n, "the number"); err != nil {
+		return err
+	}
+	if written, _ := readNumber(person.Cells[Number], p.site.Number); written.Valid() && written != n {
+		p.warn("number_unused", "the row's number %q isn't used for this person", written.String())
+	}
+	if err := claim(p, p.numberOwners, cmp.Or(bookNumber, n), "the person"); err != nil {
 		return err
 	}
 	if digits, instead := p.Emergency.Hidden(n); digits != "" {
@@ -134,6 +156,32 @@ func (p *rowPlan) read(v *state.View, person *Person) error {
 	return nil
 }
 
+// checkMatch refuses a row until it is known whom it means.
+func (p *rowPlan) checkMatch() error {
+	if _, err := readNumber(p.person.Cells[Number], p.site.Number); err != nil {
+		return err
+	}
+	if p.match.repeats != 0 {
+		return p.twice("the person", p.match.repeats)
+	}
+	if p.match.question == nil {
+		return nil
+	}
+	q := *p.match.question
+	if !p.admin.May(identity.AdminObjects) { // the other administrators don't see the address book
+		q.Candidates = slices.Clone(q.Candidates)
+		for i := range q.Candidates {
+			q.Candidates[i].Duty, q.Candidates[i].Mobiles = "", nil
+		}
+	}
+	if p.reply.Question = &q; q.Answer != "" {
+		return nil
+	}
+	return fusion.E(fusion.Conflict, "person_unclear", "is this %q (%s), or another person? Send the list again with "+
+		"?answers=%[3]s:%[2]s or ?answers=%[3]s:new; for an uploaded list, use POST /imports/{id}/answers",
+		q.Candidates[0].Name, q.Candidates[0].Number, q.ID)
+}
+
 // checkUnique refuses a log-in or a telephone that an earlier row of the list has.
 func (p *rowPlan) checkUnique() error {
 	if p.user != nil {
@@ -150,7 +198,7 @@ func (p *rowPlan) checkUnique() error {
 // lostNumberRace reports whether somebody else took the free number that the server had chosen for a new person.
 func (p *rowPlan) lostNumberRace() bool {
 	isNew := p.unit != nil && p.unit.Revision == 0
-	chosen := isNew && p.person.Cells[Number] == ""
+	chosen := isNew && p.unit.Number != p.match.wanted
 	return chosen && (p.reply.Error == "already_exists" || p.reply.Error == "number_taken")
 }
 
@@ -172,7 +220,12 @@ func claim[T comparable](p *rowPlan, seen map[T]int32, key T, what string) error
 		seen[key] = int32(p.person.Serial)
 		return nil
 	}
-	earlier := p.List.BySerial(int(serial))
+	return p.twice(what, int(serial))
+}
+
+// twice is the refusal of something that an earlier row has.
+func (p *rowPlan) twice(what string, serial int) error {
+	earlier := p.List.BySerial(serial)
 	if earlier.Sheet != p.person.Sheet {
 		return fusion.E(fusion.Conflict, "twice_in_sheets", "%s is in row %d of %q already", what, earlier.Line, earlier.Sheet)
 	}
@@ -182,7 +235,11 @@ func claim[T comparable](p *rowPlan, seen map[T]int32, key T, what string) error
 func (p *rowPlan) fail(err error) {
 	f := p.Fault(err)
 	p.reply = wire.ImportRow{Sheet: p.reply.Sheet, Line: p.reply.Line, Number: p.reply.Number, Name: p.reply.Name,
-		User: p.reply.User, Username: p.reply.Username, Action: "refused", Error: f.Reason, Detail: f.Detail}
+		User: p.reply.User, Username: p.reply.Username, Action: "refused", Error: f.Reason, Detail: f.Detail,
+		Question: p.reply.Question}
+	if cell, ok := errors.AsType[cellError](err); ok {
+		p.reply.Column, p.reply.Value = cell.column.name(), input.Excerpt(cell.value)
+	}
 }
 
 // warn notes something that is done but may be a mistake.
@@ -192,6 +249,13 @@ func (p *rowPlan) warn(warning, detail string, args ...any) {
 	if len(p.reply.Warnings) == 1 { // the reply also has fields for the first warning alone
 		p.reply.Warning, p.reply.Detail = w.Warning, w.Detail
 	}
+}
+
+// warnOfCell is warn with the cell as fields.
+func (p *rowPlan) warnOfCell(warning string, c column, value, detail string, args ...any) {
+	p.warn(warning, detail, args...)
+	w := &p.reply.Warnings[len(p.reply.Warnings)-1]
+	w.Column, w.Value = c.name(), value
 }
 
 // markChanged marks the row as a change, though its unit stays the same.

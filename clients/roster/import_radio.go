@@ -21,7 +21,11 @@ func (p *rowPlan) readRadios(v *state.View, old state.Contact, person *Person) (
 		return old.Radios, err
 	}
 	listed := slices.Concat(radios, cards)
-	for _, r := range listed {
+	for i, r := range listed {
+		lostZeros := func(had state.Radio) bool { return had.Key() == r.Key() && len(had) > len(r) }
+		if k := slices.IndexFunc(old.Radios, lostZeros); k >= 0 {
+			listed[i] = old.Radios[k]
+		}
 		if err := p.checkRadio(v, r, old); err != nil {
 			return nil, err
 		}
@@ -32,6 +36,9 @@ func (p *rowPlan) readRadios(v *state.View, old state.Contact, person *Person) (
 	}
 	if !slices.ContainsFunc(listed, isCard) {
 		listed = slices.Concat(listed, oldCards)
+	}
+	if slices.Equal(listed, slices.Concat(oldRadios, oldCards)) { // two columns can't show the order between them
+		return old.Radios, nil
 	}
 	return listed, v.CheckRadiosKept(state.Contact{Radios: listed})
 }

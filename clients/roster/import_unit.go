@@ -25,12 +25,7 @@ func (p *rowPlan) readUnit(v *state.View, n fusion.Number, person *Person) error
 		if person.Cells[Kind] == "" {
 			u.Kind = old.Kind
 		}
-		if u.Name != old.Name {
-			p.formerName = old.Name
-			if users, _ := v.UsersOf(n); len(users) > 0 && person.Cells[User] == "" {
-				p.warn("replaces", "the number was that of %q, whose log-in and messages go to this name", old.Name)
-			}
-		}
+		u.Name = p.nameAfter(old)
 		if u == old {
 			return nil
 		}
@@ -42,11 +37,11 @@ func (p *rowPlan) readUnit(v *state.View, n fusion.Number, person *Person) error
 		if old, err = v.Unit(p.bookNumber); err != nil {
 			return err
 		}
-		u.Org = person.Org(old.Org)
+		u.Name, u.Org = p.nameAfter(old), person.Org(old.Org)
 	default:
 		p.reply.Action = "create"
 		u.Org = cmp.Or(u.Org, person.SectionOrg())
-		if person.Cells[Number] == "" && len(p.numbering.unitsByName[u.Name]) > 0 {
+		if person.Cells[Number] == "" && p.match.namesake && p.match.question == nil {
 			p.warn("namesake", "somebody else has this name: if it is the same person, add the number")
 		}
 		if n.Site() != p.site.Number && !n.InBook() {
@@ -65,4 +60,15 @@ func (p *rowPlan) readUnit(v *state.View, n fusion.Number, person *Person) error
 	}
 	p.reply.Action = "same"
 	return p.refuseOrSkip(identity.AdminObjects)
+}
+
+// nameAfter returns the name of a known unit after the import. Blanks alone change no name.
+func (p *rowPlan) nameAfter(old state.Unit) string {
+	if input.Name(old.Name) == p.reply.Name {
+		return old.Name
+	}
+	if p.match.question == nil {
+		p.warn("renamed", "the name %q is replaced", old.Name)
+	}
+	return p.reply.Name
 }

@@ -1,6 +1,7 @@
 package roster
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -12,7 +13,7 @@ import (
 
 // readUser plans the person's log-in and roles.
 func (p *rowPlan) readUser(v *state.View, n fusion.Number, person *Person) error {
-	name := strings.ToLower(input.Plain(person.Cells[User]))
+	name := loginName(person.Cells[User])
 	if name == "" {
 		if person.Cells[Roles] != "" {
 			return badRow("bad_role", "roles without a user")
@@ -63,14 +64,24 @@ func sameRoles(a, b []fusion.Role) bool {
 	return len(a) == len(b) && !slices.ContainsFunc(a, func(r fusion.Role) bool { return !slices.Contains(b, r) })
 }
 
+func loginName(cell string) string { return strings.ToLower(input.Plain(cell)) }
+
+func roleWords() map[fusion.Role]string {
+	return map[fusion.Role]string{fusion.Dispatcher: "调度员", fusion.Commander: "指挥员", fusion.Operator: "运维",
+		fusion.Auditor: "审阅", fusion.UnitRole: "终端用户", fusion.SystemAdmin: "系统管理员",
+		fusion.SecurityAdmin: "安全管理员", fusion.AuditAdmin: "审计管理员"}
+}
+
+func roleWord(r fusion.Role) string { return cmp.Or(roleWords()[r], string(r)) }
+
 func readRoles(s string) ([]fusion.Role, error) {
-	chinese := map[string]fusion.Role{"调度员": fusion.Dispatcher, "指挥员": fusion.Commander, "运维": fusion.Operator, "审阅": fusion.Auditor,
-		"终端用户": fusion.UnitRole, "系统管理员": fusion.SystemAdmin, "安全管理员": fusion.SecurityAdmin, "审计管理员": fusion.AuditAdmin}
 	roles := []fusion.Role{}
 	for _, word := range strings.FieldsFunc(s, func(r rune) bool { return Separator(r) || r == ' ' }) {
 		r := fusion.Role(strings.ToLower(word))
-		if named := chinese[word]; named != "" {
-			r = named
+		for role, chinese := range roleWords() {
+			if word == chinese {
+				r = role
+			}
 		}
 		if !r.Valid() || slices.Contains(roles, r) {
 			return nil, badRow("bad_role", "%q is no role, or is named twice", input.Excerpt(word))

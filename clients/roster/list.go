@@ -36,6 +36,7 @@ const maxAverageRowSize = 1 << 10
 type packedRow struct {
 	text               string
 	line, serial, part int32
+	failed             uint32
 	wide               bool
 	naming             Naming
 }
@@ -65,7 +66,8 @@ func (l *List) add(x *Person) (added bool) {
 	if x.Sheet != "" && (len(l.Sheets) == 0 || l.Sheets[len(l.Sheets)-1] != x.Sheet) {
 		l.Sheets = append(l.Sheets, x.Sheet)
 	}
-	row := packedRow{line: int32(x.Line), serial: int32(x.Line), part: int32(len(l.parts) - 1), wide: x.Wide, naming: x.Naming}
+	row := packedRow{line: int32(x.Line), serial: int32(x.Line), part: int32(len(l.parts) - 1), wide: x.Wide,
+		naming: x.Naming, failed: x.failed}
 	if len(l.rows) > 0 { // serials stay unique when a row has several people, or a new sheet begins
 		row.serial = max(row.serial, l.rows[len(l.rows)-1].serial+1)
 	}
@@ -140,7 +142,7 @@ func (l *List) At(i int) *Person {
 	p := l.parts[r.part]
 	x := &Person{
 		Line: int(r.line), Serial: int(r.serial), Section: p.section, Wide: r.wide, Naming: r.naming,
-		hasOrgAndDept: p.hasOrgAndDept,
+		hasOrgAndDept: p.hasOrgAndDept, failed: r.failed,
 	}
 	several := len(l.Sheets) > 1
 	if several {

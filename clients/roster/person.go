@@ -24,8 +24,20 @@ type Person struct {
 	Wide    bool               // the row has more cells than headings, perhaps from a stray comma
 	Naming  Naming
 
-	hasOrgAndDept bool // the list has columns for organisation and for department
-	hasOwnData    bool // the row itself has something in a known column
+	hasOrgAndDept bool   // the list has columns for organisation and for department
+	hasOwnData    bool   // the row itself has something in a known column
+	nameIsMarked  bool   // the name is to be taken as it stands; see toCell
+	failed        uint32 // a bit for each column whose cell shows an error
+}
+
+// failedColumns returns the columns whose cells show an error.
+func (x *Person) failedColumns() (list []column) {
+	for c := range numColumns {
+		if x.failed&(1<<c) != 0 {
+			list = append(list, c)
+		}
+	}
+	return list
 }
 
 // Naming says how many names a person's cell had.
@@ -66,7 +78,7 @@ var telephoneInName = regexp.MustCompile(`[(（:：]?\s*\b(1[3-9]\d{9}|0\d{2,3}-
 
 // takeTelephonesFromName moves numbers that stand beside the name, as in "张三 13900000001".
 func (x *Person) takeTelephonesFromName() {
-	if isPlainName(x.Cells[Name]) {
+	if isPlainName(x.Cells[Name]) || x.nameIsMarked {
 		return
 	}
 	rest := strings.Trim(telephoneInName.ReplaceAllString(x.Cells[Name], " "), " \n、,，;；")

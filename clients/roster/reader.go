@@ -62,6 +62,9 @@ func (r *tableReader) readRow(row spreadsheet.Row) error {
 		return r.seekHeadings(row)
 	}
 	cells := limitedCells(row)
+	if !slices.ContainsFunc(row.Cells, func(c string) bool { return c != "" && (c[0] != '#' || !isErrorValue(c)) }) {
+		return nil // formulas that were filled down below the last person
+	}
 	if r.afterHeadings && r.isLowerHeadings(cells) {
 		if accepted := r.setLayout(r.layout.labels, cells); accepted {
 			return nil

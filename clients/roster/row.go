@@ -25,8 +25,13 @@ func (r *tableReader) add(row spreadsheet.Row) {
 			r.openPeople[k] = r.newPerson(row.Number, k)
 		}
 	}
-	for i, cell := range row.Cells {
-		if cell = r.cellValue(row.Number, i, cell); cell == "" {
+	for i, written := range row.Cells {
+		failed := isErrorValue(written) && i < len(l.columns) && l.columns[i].failsOn(written)
+		cell := ""
+		if !failed {
+			cell = r.cellValue(row.Number, i, written)
+		}
+		if cell == "" && !failed {
 			continue
 		}
 		for k, x := range r.openPeople {
@@ -35,6 +40,11 @@ func (r *tableReader) add(row spreadsheet.Row) {
 			if belongsToAnother || alreadyRead {
 				continue
 			}
+			if failed {
+				x.failed |= 1 << l.columns[i]
+				continue
+			}
+			x.nameIsMarked = x.nameIsMarked || (l.columns[i] == Name && written == "'"+cell)
 			if !x.add(l.columns[i], cell) {
 				r.omit("second_value", row.Number, i, cell)
 			}
@@ -94,7 +104,7 @@ func (r *tableReader) cellValue(line, i int, cell string) string {
 	case isDitto(cell):
 		return r.dittoCells[i]
 	}
-	cell = input.FromCell(cell)
+	cell = fromCell(cell)
 	switch c := l.columns[i]; {
 	case c == Number && len(input.Number(cell)) > ownDigits && l.hasShortNumbers(i):
 		r.omit("short_number", line, i, cell)
@@ -132,15 +142,17 @@ func isDitto(cell string) bool {
 	return len(cell) < 10 && slices.Contains([]string{"同上", "同前", "〃", "″", "々", `"`, "”", "“"}, input.Name(cell))
 }
 
-// isPlaceholder reports whether a cell is blank, or says that nothing is known. A number with a spreadsheet's
-// error isn't ignored: its person would get another number.
+// isPlaceholder reports whether a cell is blank, or says that nothing is known.
 func isPlaceholder(c column, cell string) bool {
-	word := strings.ToLower(input.Compact(cell))
-	if strings.Trim(word, `-/\`) == "" || slices.Contains([]string{"无", "暂无", "没有", "暂缺", "空缺", "待定"}, word) {
-		return c != Name
-	}
-	errorValues := []string{"n/a", "nan", "null", "#n/a", "#ref!", "#div/0!", "#value!", "#name?", "#null!", "#num!"}
-	return c != Name && c != Number && slices.Contains(errorValues, word)
+	word := input.Compact(cell)
+	saysNothing := slices.Contains([]string{"无", "暂无", "没有", "暂缺", "空缺", "待定"}, word)
+	return c != Name && (saysNothing || strings.Trim(word, `-/\`) == "")
+}
+
+// failsOn reports whether an error value empties a cell of this column. As a number it is kept and refused, since its
+// person would get another number. Nan is somebody's name.
+func (c column) failsOn(errorValue string) bool {
+	return c != noColumn && c != Number && (c != Name || strings.ContainsAny(errorValue, "#/"))
 }
 
 // endPerson adds a finished person to the list. Rows of a template that only have a row number are left out.

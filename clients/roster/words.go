@@ -43,7 +43,7 @@ func (x *Person) Org(old string) string {
 	org, department := orgPath(x.Cells[Org]), orgPath(x.Cells[Department])
 	top, _, _ := strings.Cut(old, "/")
 	switch {
-	case org == "" && department == "":
+	case org == "" && department == "", orgPath(org+"/"+department) == orgPath(old):
 		return old
 	case org == "" && strings.HasSuffix(old, "/"+department):
 		return old
@@ -79,16 +79,25 @@ func (x *Person) Reached() bool {
 
 func (x *Person) hasRadio() bool { return x.Cells[Radio]+x.Cells[Beidou] != "" }
 
-// Named gives the filled cells by the API's names of their columns, and the duty that a heading names.
+// name returns the API's name of a column, which has one for all telephones.
+func (c column) name() string {
+	return [numColumns]string{Number: "number", Name: "name", Kind: "kind", Org: "org", Department: "department",
+		Duty: "duty", Mobile: "mobile", Telephone: "mobile", Landline: "mobile", User: "user", Roles: "roles",
+		Extension: "extension", Class: "class", Groups: "groups", Division: "division", Deputy: "deputy",
+		Superior: "superior", Radio: "radio", Beidou: "beidou"}[c]
+}
+
+// Named gives all that has an effect: the filled cells by the API's names of their columns, the duty that a heading
+// names, and as "section" the title that stands in for an organisation.
 func (x *Person) Named() map[string]string {
 	out := make(map[string]string)
-	for c, name := range [numColumns]string{Number: "number", Name: "name", Kind: "kind", Org: "org",
-		Department: "department", Duty: "duty",
-		Mobile: "mobile", User: "user", Roles: "roles", Extension: "extension", Class: "class", Groups: "groups",
-		Division: "division", Deputy: "deputy", Superior: "superior", Radio: "radio", Beidou: "beidou"} {
-		if name != "" && x.Cells[c] != "" {
-			out[name] = x.Cells[c]
+	for c, cell := range x.Cells {
+		if cell != "" {
+			out[column(c).name()] = cell
 		}
+	}
+	if section := x.SectionOrg(); section != "" && x.Org("") == "" {
+		out["section"] = section
 	}
 	if duty := joinDuties(x.Cells[Duty], x.headedDuty()); duty != "" {
 		out["duty"] = duty

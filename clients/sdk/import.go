@@ -37,6 +37,11 @@ func (c *Client) ImportRows(ctx context.Context, id fusion.ID, problemsOnly bool
 	return list[wire.ImportLine](ctx, c, "/imports/"+id.String()+"/rows", q, noLimit)
 }
 
+// AnswerImport says whom the rows with a question mean. The server then checks the list again.
+func (c *Client) AnswerImport(ctx context.Context, id fusion.ID, answers map[string]string) (wire.Import, error) {
+	return post[wire.Import](ctx, c, "/imports/"+id.String()+"/answers", NewID(), wire.ImportAnswers{Answers: answers})
+}
+
 // StartImport imports a checked list.
 func (c *Client) StartImport(ctx context.Context, id fusion.ID) (wire.Import, error) {
 	return call[wire.Import](ctx, c, request{

@@ -38,10 +38,14 @@ type ImportRow struct {
 	Error   string        `json:"error,omitempty"`   // why the row is refused, in snake_case
 	Detail  string        `json:"detail,omitempty"`  // explains Error or Warning
 	Warning string        `json:"warning,omitempty"` // the first of Warnings, whose detail is in Detail
+	Column  string        `json:"column,omitempty"`  // the column whose cell is refused, for errors such as bad_code
+	Value   string        `json:"value,omitempty"`   // the text of that cell
+	// Question is set if it isn't sure whom the row means. Until it is answered, Error is person_unclear.
+	Question *ImportQuestion `json:"question,omitempty"`
 	// Warnings are emergency_number (the number's short form is an emergency number), other_site,
 	// class_unknown, zero_lost, telephone_renamed, names_split, names_unclear, namesake, merged,
-	// mobile_odd, mobile_replaced, name_only, duty_replaced, duties_cut, division_replaced, radio_moved,
-	// radio_system_unknown and replaces.
+	// mobile_odd, renamed, number_unused, cell_error, duty_replaced, duties_cut, division_replaced,
+	// division_outside, other_unknown, other_ambiguous, radio_moved and radio_system_unknown.
 	Warnings []ImportWarning `json:"warnings,omitempty"`
 	// Left are the parts that another administrator must import: unit, contact, extension, groups, user.
 	Left     []string `json:"left,omitempty"`
@@ -53,8 +57,34 @@ type ImportRow struct {
 
 // ImportWarning names something that is imported but may be a mistake.
 type ImportWarning struct {
-	Warning string `json:"warning"` // its kind, in snake_case
-	Detail  string `json:"detail"`  // explains it in English
+	Warning string `json:"warning"`          // its kind, in snake_case
+	Detail  string `json:"detail"`           // explains it in English
+	Column  string `json:"column,omitempty"` // the column, for cell_error and division_outside
+	Value   string `json:"value,omitempty"`  // the code, for division_outside
+}
+
+// ImportQuestion asks whether a row means somebody whom the site knows already.
+type ImportQuestion struct {
+	ID         string            `json:"id"`               // the same as long as the row and its candidates are
+	Candidates []ImportCandidate `json:"candidates"`       // the likeliest first
+	Answer     string            `json:"answer,omitempty"` // the number of a candidate, or "new" for another person
+}
+
+// AnotherPerson is the answer that a row means none of its candidates.
+const AnotherPerson = "new"
+
+// ImportCandidate is somebody whom a row may mean.
+type ImportCandidate struct {
+	Number  fusion.Number `json:"number"`            // the person's unit
+	Name    string        `json:"name"`              // the person's present name
+	Org     string        `json:"org,omitempty"`     // the organisation
+	Duty    string        `json:"duty,omitempty"`    // only for those who may see the address book
+	Mobiles []string      `json:"mobiles,omitempty"` // likewise
+}
+
+// ImportAnswers says whom the rows with a question mean.
+type ImportAnswers struct {
+	Answers map[string]string `json:"answers"` // by the question's ID: the number of a candidate, or "new"
 }
 
 // Import is a list of people that is being imported, or whose account sheets are still to be printed.
@@ -78,6 +108,7 @@ type Import struct {
 	Detail  string   `json:"detail,omitempty"`  // explains Error
 	Sheets  int      `json:"sheets"`            // account sheets that the caller can print
 
+	Questions  int              `json:"questions,omitempty"`  // those of the refused rows that only wait for an answer
 	Worksheets []string         `json:"worksheets,omitempty"` // all sheets with people
 	Omitted    []ImportOmission `json:"omitted,omitempty"`    // parts of the file that are left out
 	// MissingGroups are the first 200 groups that the list names and the site lacks. Their rows count as errors.

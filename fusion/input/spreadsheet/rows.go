@@ -91,7 +91,7 @@ func (r *Row) set(column int, text string) {
 	r.Cells[column] = text
 }
 
-// cell reads the text of a cell. A cell that shows an error, such as #N/A, counts as empty.
+// cell reads the text of a cell. That may be an error, such as #N/A, as in a CSV file.
 func (b *workbook) cell(d *decoder, c xml.StartElement) (string, error) {
 	value, kind := "", attribute(c, "t")
 	for {
@@ -148,9 +148,7 @@ func (b *workbook) display(kind, value string, style int) string {
 			return b.strings[i]
 		}
 		return ""
-	case "e": // error
-		return ""
-	case "inlineStr":
+	case "inlineStr", "e": // "e" is an error
 		return value
 	case "", "n": // number
 		f := format{}

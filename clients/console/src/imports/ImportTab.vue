@@ -7,9 +7,11 @@ import { useSession } from '../session/store'
 import { ask } from '../ui/ask'
 import EmptyPanel from '../ui/EmptyPanel.vue'
 import Icon from '../ui/Icon.vue'
-import type { Import } from '../wire/types'
+import type { Import, ImportLine } from '../wire/types'
+import AnswerBar from './AnswerBar.vue'
 import MissingGroups from './MissingGroups.vue'
 import OmittedList from './OmittedList.vue'
+import RowQuestion from './RowQuestion.vue'
 import { useImports } from './store'
 import { columns, say, template } from './words'
 
@@ -30,14 +32,19 @@ const ownPart = computed(() => {
   if (!session.has('admin_objects')) return 'users'
   return session.has('admin_users') ? undefined : 'objects'
 })
-const ready = computed(() => current.value?.state === 'checked' && !current.value.errors && current.value.rows > 0)
+const ready = computed(() => current.value?.state === 'checked' && !current.value.errors && current.value.rows > 0
+  && !Object.keys(imports.answers).length) // a changed answer counts only when it is sent
 const inProgress = computed(() => current.value?.state === 'running' || current.value?.state === 'waiting')
 const flaggedRows = computed(() => (current.value ? current.value.errors + current.value.warned : 0))
-/** The columns with content. */
-const usedColumns = computed(() => Object.entries(columns).filter(([k]) => k === 'number' || k === 'name' || imports.rows.some((r) => r.cells[k])))
+/** Whether only answers are missing. The server counts an open question as an error. */
+const asks = computed(() => current.value?.state === 'checked' && current.value.questions === current.value.errors)
+const canAnswer = computed(() => current.value?.state === 'checked' && imports.rows.some((r) => r.question))
+/** The columns with content, and the title above the rows if it stands in for an organisation. */
+const usedColumns = computed(() => Object.entries({ ...columns, section: t('imports.section') })
+  .filter(([k]) => k === 'number' || k === 'name' || imports.rows.some((r) => r.cells[k])))
 const missingGroups = computed(() => (current.value?.state === 'checked' ? current.value.missing_groups : undefined))
 const severity = computed(() => {
-  if (missingGroups.value) return 'warn'
+  if (missingGroups.value || asks.value) return 'warn'
   if (!current.value || ['refused', 'stopped'].includes(current.value.state) || current.value.errors) return 'bad'
   const hasWarnings = current.value.warned || current.value.omitted?.length
   return imports.busy || hasWarnings ? 'warn' : 'good'
@@ -45,6 +52,7 @@ const severity = computed(() => {
 
 function stateKey(i: Import): string {
   if (missingGroups.value) return 'needs_groups'
+  if (asks.value) return 'asks'
   if (i.state === 'checked' && i.errors) return 'wrong'
   if (i.state === 'checked' && i.warned) return 'warned'
   return i.state === 'done' && i.errors ? 'partly' : i.state
@@ -57,6 +65,8 @@ const figures = (i: Import) => ({
   good: i.done - i.errors,
   why: i.error ? say('why', i.error, i.detail) : '',
 })
+/** The number that the person will have. Those of the address book alone mean nothing to people. */
+const numberOf = (r: ImportLine) => (r.number && !inBook(r.number) ? r.number : r.cells.number)
 const toggleOnlyFlagged = () => imports.turn(0, !imports.wrong)
 function choose(e: Event): void {
   const input = e.target as HTMLInputElement
@@ -100,6 +110,7 @@ onMounted(() => void imports.follow())
           v-if="current.ignored?.length"
         >{{ $t('imports.ignored', { list: current.ignored.join('、') }) }}</span>
       </p>
+      <AnswerBar v-if="canAnswer" />
       <div v-if="imports.rows.length || imports.wrong" class="row">
         <button v-if="flaggedRows || imports.wrong" class="ghost" :aria-pressed="imports.wrong" data-testid="import-wrong" @click="toggleOnlyFlagged">
           {{ imports.wrong ? $t('imports.all') : $t('imports.only_wrong', { n: flaggedRows }) }}
@@ -120,14 +131,17 @@ onMounted(() => void imports.follow())
         <tbody><tr v-for="(r, i) in imports.rows" :key="i">
           <td class="num">{{ r.sheet }} {{ r.line }}</td>
           <td>
-            <span v-if="r.error" class="bad">✖ {{ say('why', r.error, r.detail) }}</span>
-            <span v-else class="good">✓ {{ $t(`imports.action.${r.action}`) }}</span>
-            <template v-for="w in r.warnings" :key="w.warning">
+            <RowQuestion v-if="r.question && canAnswer" :question="r.question" />
+            <span v-if="r.error && !(canAnswer && r.error === 'person_unclear')" class="bad">
+              ✖ {{ say('why', r.error, r.detail, r) }}
+            </span>
+            <span v-else-if="!r.error" class="good">✓ {{ $t(`imports.action.${r.action}`) }}</span>
+            <template v-for="w in r.warnings" :key="w.warning + w.detail">
               <ShadowNote v-if="w.warning === 'emergency_number'" :number="r.number" />
-              <span v-else class="warn"><Icon name="warn" /> {{ say('warn', w.warning, w.detail) }}</span>
+              <span v-else class="warn"><Icon name="warn" /> {{ say('warn', w.warning, w.detail, w) }}</span>
             </template>
           </td>
-          <td v-for="[k] in usedColumns" :key="k">{{ r.cells[k] || (k === 'number' && !inBook(r.number) ? r.number : '') }}</td>
+          <td v-for="[k] in usedColumns" :key="k">{{ k === 'number' ? numberOf(r) : r.cells[k] }}</td>
         </tr></tbody></table></div>
     </template>
     <EmptyPanel v-else icon="people">{{ $t('imports.hint') }}</EmptyPanel>

@@ -24,13 +24,15 @@ export const useImports = defineStore('imports', () => {
   /** The ID of the import on the page, one of this user's own. */
   const shownID = ref('')
   const rows = ref<ImportLine[]>([])
-  /** Whether only rows with errors or warnings are listed. */
+  /** Whether only rows with errors, warnings or questions are listed. */
   const wrong = ref(false)
   /** The cursor of each page of rows visited, the current one last. */
   const pages = ref([0])
   /** The cursor of the next page, or 0 if there is none. */
   const next = ref(0)
   const sending = ref(false)
+  /** The answers that aren't sent yet, by their questions' IDs. */
+  const answers = ref<Record<string, string>>({})
   const current = computed(() => all.value.find((i) => i.id === shownID.value))
   const busy = computed(() => sending.value || BUSY.includes(current.value?.state ?? ''))
   /** The number of account sheets that wait to be printed. */
@@ -39,7 +41,9 @@ export const useImports = defineStore('imports', () => {
   /** A stage is the shown import's ID and state. The rows are read again when it differs from `loadedStage`. */
   let loadedStage = ''
   const stage = () => (current.value ? `${current.value.id} ${current.value.state}` : '')
+  const hasQuestions = () => current.value?.state === 'checked' && !!current.value.questions
   watch(() => session.phase, (p) => { if (p !== 'ready') { all.value = []; shownID.value = ''; rows.value = []; clearTimeout(timer) } })
+  watch(shownID, () => { answers.value = {} })
 
   /** Reads the state of the imports, repeatedly while one is in progress. */
   async function follow(): Promise<void> {
@@ -50,7 +54,7 @@ export const useImports = defineStore('imports', () => {
     // If no import is shown, return to an unfinished one of this user.
     shownID.value ||= all.value.find((i) => i.by === session.name && (BUSY.includes(i.state) || i.state === 'checked'))?.id ?? ''
     if (!current.value) loadedStage = ''
-    else if (stage() !== loadedStage) await turn(0)
+    else if (stage() !== loadedStage) await turn(0, wrong.value || hasQuestions())
     const again = all.value.some((i) => BUSY.includes(i.state)) || stage() !== loadedStage
     if (again) timer = window.setTimeout(() => void follow(), POLL_MS)
   }
@@ -100,6 +104,12 @@ export const useImports = defineStore('imports', () => {
     await post(`/imports/${shownID.value}/groups`, { dispatchers_assign: dispatchersAssign })
     loadedStage = ''
   })
+  /** Sends the answers. The server then checks the list again. */
+  const sendAnswers = () => act(async () => {
+    await post(`/imports/${shownID.value}/answers`, { answers: answers.value })
+    answers.value = {}
+    loadedStage = ''
+  })
   const stop = () => act(() => del(`/imports/${shownID.value}`))
 
   /** Fetches the waiting sheets of all imports. */
@@ -122,7 +132,7 @@ export const useImports = defineStore('imports', () => {
     return ok
   }
   return {
-    all, current, rows, wrong, pages, next, busy, sending, waiting,
-    follow, turn, choose, makeGroups, start, stop, sheets, printed,
+    all, current, rows, wrong, pages, next, busy, sending, waiting, answers,
+    follow, turn, choose, makeGroups, sendAnswers, start, stop, sheets, printed,
   }
 })

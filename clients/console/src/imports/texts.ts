@@ -7,12 +7,18 @@ export const zh = {
     stop: '停止导入', stopping: '停止导入？已导入的行会保留。',
     sending: '正在上传名单…', sheet: '工作表：{name}', ignored: '不导入的列：{list}', line: '行', verdict: '结果',
     only_wrong: '只看有错误或提示的 {n} 行', all: '全部', before: '上一页', after: '下一页',
+    section: '所在标题（作为单位）',
+    question: {
+      ask: '这一行是通讯录里已有的人吗？', same: '是同一人，按这一行更新：{who}', another: '是另一个人，新建',
+      send: '确认所选，重新检查', all_same: '本页其余都是同一人', all_new: '本页其余都是另一个人',
+    },
     groups: {
       ask: '新建这 {n} 个通话组？', make: '新建并重新检查', hint: '如果是组名写错了，请改正名单后重新选择。',
       by_other: '请系统管理员先导入这份名单，并新建这些通话组。',
     },
     state: {
       needs_groups: '名单中有尚未建立的通话组，还没有导入任何一行。',
+      asks: '有 {questions} 行不能确定是谁，请在下表中选择。选完之前不会导入任何一行。',
       reading: '正在检查：已读 {rows} 条，已检查 {done} 条',
       checked: '检查通过，尚未导入：新建 {fresh}，修改 {changed}，无变化 {same}。',
       warned: '{warned} 行有提示，请先核对。尚未导入：新建 {fresh}，修改 {changed}，无变化 {same}。',
@@ -38,11 +44,12 @@ export const zh = {
       other_unknown: '找不到替补或上级“{what}”（不能是本人），这一格不导入',
       other_ambiguous: '替补或上级“{what}”不止一人，这一格不导入。请只写一人，并在姓名后加上手机号',
       duties_cut: '职务太长，“{what}”及以后的没有导入',
-      name_only: '通讯录里已有同名者，按同一人处理。如果不是同一人，请加一列“单位”，或填一个空号码',
-      mobile_replaced: '通讯录里同名者的手机“{what}”将被替换。如果不是同一人，请加一列“单位”，或填一个空号码',
+      division_outside: '区划代码“{what}”不在本站辖区内，是否写错？',
+      cell_error: '“{column}”一格是 #N/A 之类的错误值，按空白处理',
+      number_unused: '名单里的号码 {what} 不用于此人',
       radio_system_unknown: '没有正在工作的网关叫“{what}”，请核对名称，否则联系不到这部电台',
       radio_moved: '这部电台或北斗卡现登记在“{what}”名下，导入后将从其名下移除',
-      replaces: '这个号码原是“{what}”，其姓名和电话都将被替换',
+      renamed: '原名“{what}”将被更正。如果是换了人，请清空号码，另建一人',
     },
     omitted: {
       title: '以下内容不会导入，请核对有没有漏掉的人：', sheet: '工作表“{name}”', column: '{name} 列',
@@ -58,6 +65,9 @@ export const zh = {
     },
     why: {
       no_name: '缺少姓名', bad_number: '“{what}”不是号码。请写完整号码（如 10017）或 4 位以内的短号',
+      person_unclear: '不能确定这一行是谁，请重新选择名单',
+      bad_code: '“{what}”不是区划代码，须为 6、9 或 12 位数字。请把这一列设为“文本”格式再填写',
+      masked_telephone: '“{what}”隐去了部分数字，请填写完整号码',
       twice: '与第 {row} 行重复', twice_in_sheets: '与工作表“{what}”第 {row} 行重复',
       number_taken: '号码已被通话组或席位使用', group_unknown: '没有通话组“{what}”',
       several_groups: '有几个通话组叫“{what}”，请写号码', too_many_cells: '单元格比表头多，可能有多余的逗号',
@@ -86,6 +96,12 @@ export const en: typeof zh = {
     ignored: 'Columns left out: {list}', line: 'Row', verdict: 'Result',
     only_wrong: 'Only the {n} row with errors or warnings | Only the {n} rows with errors or warnings',
     all: 'All', before: 'Back', after: 'Next',
+    section: 'Title above (as organisation)',
+    question: {
+      ask: 'Is this somebody in the address book?', same: 'The same person, to be updated: {who}',
+      another: 'Another person, to be added', send: 'Confirm and check again',
+      all_same: 'The rest of this page are the same people', all_new: 'The rest of this page are other people',
+    },
     groups: {
       ask: 'Create this group? | Create these {n} groups?', make: 'Create and check again',
       hint: 'If a name is mistyped, correct the list and choose it again.',
@@ -93,6 +109,7 @@ export const en: typeof zh = {
     },
     state: {
       needs_groups: 'The list names groups that don’t exist yet. Nothing is imported so far.',
+      asks: 'Nothing is imported until you say below who is meant. Rows with a question: {questions}.',
       reading: 'Checking. Rows read: {rows}, checked: {done}',
       checked: 'Checked, not imported yet: {fresh} new, {changed} changed, {same} unchanged.',
       warned: 'Rows with warnings to look at first: {warned}. '
@@ -121,11 +138,12 @@ export const en: typeof zh = {
       other_unknown: 'no other person is “{what}”, so this deputy or superior is left out',
       other_ambiguous: 'the deputy or superior “{what}” is several people: write one, with the mobile',
       duties_cut: 'there is no room for the duties from “{what}” on',
-      name_only: 'Only the name agrees: if this is a namesake, give the organisation or a free number',
-      mobile_replaced: '“{what}” is replaced: if this is a namesake, give the organisation or a free number',
+      division_outside: 'the code “{what}” lies outside this site’s division: is it mistyped?',
+      cell_error: 'the cell “{column}” shows an error such as #N/A, and counts as empty',
+      number_unused: 'the row’s number {what} isn’t used for this person',
       radio_system_unknown: 'no gateway that works is called “{what}”, so this radio may not be reached',
       radio_moved: 'the radio or Beidou card is taken from “{what}”',
-      replaces: 'the number was that of “{what}”, whose name and telephone are replaced',
+      renamed: 'the name “{what}” is corrected. For a successor, leave the number empty',
     },
     omitted: {
       title: 'These parts are left out. Check that nobody is missing:', sheet: 'sheet “{name}”',
@@ -143,6 +161,9 @@ export const en: typeof zh = {
     },
     why: {
       no_name: 'no name', bad_number: '“{what}” isn’t a number: write it in full, such as 10017, or up to 4 digits',
+      person_unclear: 'it isn’t sure who is meant: choose the list again',
+      bad_code: '“{what}” isn’t a division code of 6, 9 or 12 digits: format the column as text, and type it again',
+      masked_telephone: '“{what}” has hidden digits: write the whole number',
       twice: 'the same as row {row}', twice_in_sheets: 'the same as row {row} of the sheet “{what}”',
       number_taken: 'a group or position has the number', group_unknown: 'no group “{what}”',
       several_groups: 'several groups are named “{what}”: write the number',

@@ -2,6 +2,7 @@ import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import ImportTab from '../../src/imports/ImportTab.vue'
 import { useImports } from '../../src/imports/store'
+import { say } from '../../src/imports/words'
 import { useSession } from '../../src/session/store'
 import type { Import, Me, SiteInfo } from '../../src/wire/types'
 import { at, show } from './page'
@@ -75,4 +76,31 @@ it('continues an import started before a reload, and fetches its sheets until th
   expect(sheets).toMatchObject([{ name: '李建国', password: 'x', imported: 'a1' }])
   await imports.printed(sheets)
   expect(requests).toEqual(['POST /a1/printed'])
+})
+
+it('asks whom a row means, and imports nothing until the answer is sent', async () => {
+  const question = { id: 'q1', candidates: [{ number: 10120, name: '钱小名', mobiles: ['13900000001'] }] }
+  const row = { line: 2, action: 'refused', error: 'person_unclear', question, cells: { division: '331124100' } }
+  let sent = ''
+  vi.stubGlobal('fetch', (url: string, init: RequestInit) => {
+    if (url.endsWith('/a1/answers')) sent = init.body as string
+    const items = url.includes('/rows') ? [row] : [{ ...list, state: 'checked', errors: 1, questions: 1 }]
+    return Promise.resolve(new Response(JSON.stringify({ items })))
+  })
+  const hide = show(ImportTab)
+  await vi.waitFor(() => expect(at('import-question').textContent).toContain('钱小名 · 13900000001 · 10120'))
+  expect(at('import-state').textContent).toContain('有 1 行不能确定是谁')
+  expect(at('import-preview').textContent).toMatch(/区划代码.*331124100/s)
+  const [apply, answer] = ['import-apply', 'import-answer'].map((id) => at(id) as HTMLButtonElement)
+  expect([apply.disabled, answer.disabled]).toEqual([true, true])
+  at('import-question').querySelector('input')!.click()
+  await vi.waitFor(() => expect(answer.disabled).toBe(false))
+  answer.click()
+  await vi.waitFor(() => expect(sent).toBe('{"answers":{"q1":"10120"}}'))
+  hide()
+})
+
+it('words a bad division code from its fields', () => {
+  expect(say('why', 'bad_code', 'English', { column: 'division', value: '3.31124E+11' }))
+    .toContain('“3.31124E+11”不是区划代码')
 })
