@@ -126,25 +126,25 @@ type villager struct {
 	name, org, mobile string
 }
 
-// village edits lists as a clerk does, and knows whom each row means.
-type village struct {
+// listClerk edits lists as people do, and knows whom each row means.
+type listClerk struct {
 	*rand.Rand
 	people  []*villager
 	mobiles int
 }
 
 // someName has so few names that namesakes are common.
-func (v *village) someName() string {
+func (v *listClerk) someName() string {
 	return []string{"张", "王", "李"}[v.IntN(3)] + []string{"伟", "芳", "娜", "小明", "小名"}[v.IntN(5)]
 }
 
-func (v *village) newMobile() string {
+func (v *listClerk) newMobile() string {
 	v.mobiles++
 	return fmt.Sprintf("139%08d", v.mobiles)
 }
 
 // edit returns most people in a new order, some with another name or mobile, and a few newcomers.
-func (v *village) edit() (listed []*villager) {
+func (v *listClerk) edit() (listed []*villager) {
 	for _, p := range v.people {
 		switch v.IntN(8) {
 		case 0:
@@ -218,7 +218,7 @@ func TestNobodyIsDoubledMergedOrLostByImports(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(12) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			h, v := addressBookSite(t), &village{Rand: rand.New(rand.NewPCG(seed, 0))}
+			h, v := addressBookSite(t), &listClerk{Rand: rand.New(rand.NewPCG(seed, 0))}
 			dave, questions := login(t, h, "dave"), 0
 			_, export := fetch(t, h, "dora", "/contacts/export")
 			for round := range 6 {

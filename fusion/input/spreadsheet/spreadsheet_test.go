@@ -91,7 +91,7 @@ func parts() map[string]string {
 }
 
 func TestAWorkbookIsReadAsItIsShown(t *testing.T) {
-	want := "说明1: 填表说明\n名单2: 姓名||单位\n名单3: 石磊||交通局|0302|13900000000\n名单4: |11482|交通局|2026年7月1日"
+	want := "说明1: 填表说明\n名单2: 姓名||单位\n名单3: 石磊||交通局|0302|13900000000\n名单4: #N/A|11482|交通局|2026年7月1日"
 	if got := dump(t, workbook(t, parts())); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}

@@ -1601,9 +1601,24 @@ export interface Import {
   error?: string
   detail?: string
   sheets: number
+  questions?: number
   worksheets?: string[]
   omitted?: ImportOmission[]
   missing_groups?: string[]
+}
+
+/** wire.ImportAnswers */
+export interface ImportAnswers {
+  answers: Record<string, string>
+}
+
+/** wire.ImportCandidate */
+export interface ImportCandidate {
+  number: Num
+  name: string
+  org?: string
+  duty?: string
+  mobiles?: string[]
 }
 
 /** wire.ImportGroupsRequest */
@@ -1621,6 +1636,9 @@ export interface ImportLine {
   error?: string
   detail?: string
   warning?: string
+  column?: string
+  value?: string
+  question?: ImportQuestion
   warnings?: ImportWarning[]
   left?: string[]
   user?: string
@@ -1641,6 +1659,13 @@ export interface ImportOmission {
   count: number
 }
 
+/** wire.ImportQuestion */
+export interface ImportQuestion {
+  id: string
+  candidates: ImportCandidate[]
+  answer?: string
+}
+
 /** wire.ImportReply */
 export interface ImportReply {
   rows: ImportRow[]
@@ -1659,6 +1684,9 @@ export interface ImportRow {
   error?: string
   detail?: string
   warning?: string
+  column?: string
+  value?: string
+  question?: ImportQuestion
   warnings?: ImportWarning[]
   left?: string[]
   user?: string
@@ -1671,6 +1699,8 @@ export interface ImportRow {
 export interface ImportWarning {
   warning: string
   detail: string
+  column?: string
+  value?: string
 }
 
 /** wire.ImportedWarning */
