@@ -55,7 +55,8 @@ func wantUnchanged(t *testing.T, h *apitest.House, file string) {
 			t.Errorf("%+v", r)
 		}
 	}
-	if _, after := fetch(t, h, "dora", "/contacts/export"); after != before || len(rows) != strings.Count(before, "\n")-1 {
+	_, after := fetch(t, h, "dora", "/contacts/export")
+	if after != before || len(rows) != strings.Count(before, "\n")-1 {
 		t.Errorf("%d rows made\n%s\nof\n%s", len(rows), after, before)
 	}
 }

@@ -84,7 +84,7 @@ func TestAnImportAsksWhomARowMeansAndFollowsTheAnswer(t *testing.T) {
 				if asked.Applied || asked.Errors != 1 || len(answers) != 2 || importedPeople(t, dave) != known {
 					t.Fatalf("without an answer: %+v", asked)
 				}
-				if importAnswering(t, h, dave, fullList(test.row+"\n,王芳,,,"), asked.Rows[0].Question.ID+":12001").Applied {
+				if importAnswering(t, h, dave, list, asked.Rows[0].Question.ID+":12001").Applied {
 					t.Fatal("an answer that names no candidate is taken")
 				}
 				done := importAnswering(t, h, dave, list, answers[choice][1])

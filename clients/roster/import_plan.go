@@ -99,7 +99,7 @@ func (pl *planner) plan(v *state.View, person *Person) (*rowPlan, error) {
 }
 
 func (p *rowPlan) read(v *state.View, person *Person) error {
-	if !strings.ContainsFunc(p.reply.Name, func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }) {
+	if !p.hasName(v) {
 		return badRow("no_name", "the row has no name")
 	}
 	if person.Wide {
@@ -154,6 +154,15 @@ func (p *rowPlan) read(v *state.View, person *Person) error {
 		}
 	}
 	return nil
+}
+
+// hasName takes mere signs for a name only if the person has that name already.
+func (p *rowPlan) hasName(v *state.View) bool {
+	if strings.ContainsFunc(p.reply.Name, func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }) {
+		return true
+	}
+	old, err := v.Unit(p.match.known)
+	return err == nil && input.Name(old.Name) == p.reply.Name
 }
 
 // checkMatch refuses a row until it is known whom it means.

@@ -141,7 +141,7 @@ onMounted(() => void imports.follow())
               <span v-else class="warn"><Icon name="warn" /> {{ say('warn', w.warning, w.detail, w) }}</span>
             </template>
           </td>
-          <td v-for="[k] in usedColumns" :key="k">{{ k === 'number' ? numberOf(r) : r.cells[k] }}</td>
+          <td v-for="[k] in usedColumns" :key="k" class="cell">{{ k === 'number' ? numberOf(r) : r.cells[k] }}</td>
         </tr></tbody></table></div>
     </template>
     <EmptyPanel v-else icon="people">{{ $t('imports.hint') }}</EmptyPanel>
@@ -150,6 +150,7 @@ onMounted(() => void imports.follow())
 
 <style scoped>
 .body { min-height: 0; } td .warn { margin-left: .5rem; } progress { width: 100%; } .choose { cursor: pointer; }
+.cell { word-break: keep-all; }
 .choose .chip { padding: .35rem .9rem; border-radius: var(--round); font-size: 1rem; }
 .choose:focus-within .chip { outline: 3px solid var(--accent); }
 </style>

@@ -2,7 +2,7 @@ import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import ImportTab from '../../src/imports/ImportTab.vue'
 import { useImports } from '../../src/imports/store'
-import { say } from '../../src/imports/words'
+import { say, template } from '../../src/imports/words'
 import { useSession } from '../../src/session/store'
 import type { Import, Me, SiteInfo } from '../../src/wire/types'
 import { at, show } from './page'
@@ -103,4 +103,8 @@ it('asks whom a row means, and imports nothing until the answer is sent', async 
 it('words a bad division code from its fields', () => {
   expect(say('why', 'bad_code', 'English', { column: 'division', value: '3.31124E+11' }))
     .toContain('“3.31124E+11”不是区划代码')
+})
+
+it('has the division code in the template', () => {
+  expect(decodeURIComponent(template)).toContain('区划代码')
 })
