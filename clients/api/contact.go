@@ -28,8 +28,9 @@ func (s *contactRoutes) subject() subject {
 					"all entries, others their own."},
 			{pattern: "GET /contacts/export", handler: download("text/csv", s.exportContacts), right: identity.Export,
 				query: "own",
-				summary: "The address book as a CSV file that can be imported again, with groups, log-ins and " +
-					"extensions, but no passwords. An apostrophe stands before a cell that a spreadsheet would " +
+				summary: "The address book as a CSV file that can be imported again, with groups. Log-ins need " +
+					"`admin_users`, and extensions `admin_objects`; it has no passwords. " +
+					"An apostrophe stands before a cell that a spreadsheet would " +
 					"change. `own=1` leaves out the units of other sites, such as their members of " +
 					"shared groups."},
 			{pattern: "GET /contacts/{n}", handler: answer(s.getContact),
@@ -125,9 +126,9 @@ func (s *contactRoutes) exportContacts(w http.ResponseWriter, r *http.Request) e
 	if !actorOf(r).SeesContacts() {
 		return dispatch.Lacks(identity.TalkAnywhere)
 	}
-	q := query{r: r}
-	export := roster.Export{OwnOnly: q.flag("own"),
-		Mask: func(x state.Contact) state.Contact { return s.masks.Masked(actorOf(r), x) }}
+	q, by := query{r: r}, actorOf(r)
+	export := roster.Export{OwnOnly: q.flag("own"), Logins: by.May(identity.AdminUsers),
+		Extensions: by.May(identity.AdminObjects), Mask: func(x state.Contact) state.Contact { return s.masks.Masked(by, x) }}
 	table, err := view(s, export.Read)
 	if err != nil {
 		return err

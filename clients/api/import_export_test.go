@@ -34,6 +34,11 @@ func awkwardSite(t *testing.T) *apitest.House {
 3002,江河,,3-1,1e5,057867001123,331124100,,PDT:702,,11001,007,,,
 3003,门卫,话机,,,+8613900000003,331124,,,,,,,0302,
 `)
+	if _, export := fetch(t, h, "dora", "/contacts/export"); strings.Contains(export, ",mc,") ||
+		strings.Contains(export, "0301") {
+		t.Errorf("a dispatcher gets log-ins or extensions: %s", export)
+	}
+	letExportAll(t, h)
 	var deputy fusion.Number
 	for i, text := range []string{"=1+1", "'=2", "@某人", "-", "0012", "1/2", "3月5日", "TRUE", "50%", "(12)", "mar-1",
 		"nan", "合计", "同上", "张 三", "张三、李四", "值班室13900000009", `"甲",乙`, "123456789012345678", "江河", "江河"} {
@@ -43,6 +48,14 @@ func awkwardSite(t *testing.T) *apitest.House {
 		deputy = n
 	}
 	return h
+}
+
+// letExportAll makes the dispatcher an administrator too, as a township's only user is.
+func letExportAll(t *testing.T, h *apitest.House) {
+	users := must[[]state.User](t)(login(t, h, "dave").Users(t.Context()))
+	dora := users[slices.IndexFunc(users, func(u state.User) bool { return u.Name == "dora" })]
+	dora.Roles = append(dora.Roles, fusion.SystemAdmin, fusion.SecurityAdmin)
+	h.Do(command.UserSet, state.UserChange{User: dora})
 }
 
 // wantUnchanged imports a file, and fails unless the address book stays as it was.
@@ -75,6 +88,7 @@ func TestTheExportHasAllThatTheImportTakes(t *testing.T) {
 	// An empty cell changes nothing, so only a new site shows that no column is missing.
 	people, _, _ := strings.Cut(export, fusion.FirstInBook.String())
 	fresh := listHouse(t)
+	letExportAll(t, fresh)
 	mustImport(t, login(t, fresh, "dave"), people)
 	if _, again := fetch(t, fresh, "dora", "/contacts/export"); again != people {
 		t.Errorf("a new site has\n%s\nof\n%s", again, people)

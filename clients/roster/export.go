@@ -16,6 +16,8 @@ import (
 type Export struct {
 	OwnOnly bool                              // leave out the units of other sites
 	Mask    func(state.Contact) state.Contact // what the user may see of an entry
+
+	Logins, Extensions bool // the user may read these; their cells are empty otherwise, which an import leaves alone
 }
 
 // Table is the rows of an export.
@@ -69,12 +71,14 @@ func (x Export) row(v *state.View, u state.Unit, groups map[fusion.Number]string
 		Number: u.Number.String(), Name: u.Name, Kind: kindWord(u.Kind), Org: u.Org, Duty: c.Duty,
 		Mobile: strings.Join(x.Mask(c).Mobiles, "、"), Division: shortCode(c.Division),
 		Deputy: mentionOf(v, c.Deputy), Superior: mentionOf(v, c.Superior),
-		Radio:     joinWords(radios, func(r state.Radio) string { return string(r) }),
-		Beidou:    joinWords(cards, func(r state.Radio) string { _, number := r.Parts(); return number }),
-		Groups:    joinWords(memberships, func(m state.Member) string { return groups[m.Group] }),
-		Extension: extension.Username, Class: extension.Class,
+		Radio:  joinWords(radios, func(r state.Radio) string { return string(r) }),
+		Beidou: joinWords(cards, func(r state.Radio) string { _, number := r.Parts(); return number }),
+		Groups: joinWords(memberships, func(m state.Member) string { return groups[m.Group] }),
 	}
-	if len(users) > 0 { // a row has room for one log-in, and an import leaves the others as they are
+	if x.Extensions {
+		row[Extension], row[Class] = extension.Username, extension.Class
+	}
+	if x.Logins && len(users) > 0 { // a row has room for one log-in, and an import leaves the others as they are
 		row[User], row[Roles] = users[0].Name, joinWords(users[0].Roles, roleWord)
 	}
 	return row, cmp.Or(err1, err2, err3, err4)
