@@ -24,6 +24,8 @@ type resident struct {
 	fix           state.Fix // zero: the location is unknown
 	bareAccount   bool      // see isBareAccount
 	guest         bool      // a partner's unit
+
+	siteDivision warning.Division // empty if the site has none
 }
 
 // maxFixAge is how long a fix counts as proof that somebody is outside an area.
@@ -59,7 +61,7 @@ func residentsAndGuests(v *state.View) ([]resident, error) {
 		r := resident{name: u.Label(), org: u.Org, guest: u.IsPartners(), countysName: countysNames[u.Number]}
 		r.Contact = byUnit(contacts, u.Number, func(c state.Contact) fusion.Number { return c.Unit })
 		r.fix = byUnit(fixes, u.Number, func(f state.Fix) fusion.Number { return f.Unit })
-		r.Unit, r.unplaced = u.Number, r.Division == ""
+		r.Unit, r.unplaced, r.siteDivision = u.Number, r.Division == "", own
 		list = append(list, r)
 	})
 	for i, r := range list { // after the scan, since scans can't be nested
@@ -76,6 +78,13 @@ func byUnit[T any](list []T, unit fusion.Number, unitOf func(T) fusion.Number) (
 	return x
 }
 
+// isMisplaced reports whether a person's code lies outside their site. It may be mistyped, so they may be anywhere in
+// the site. That isn't so for somebody whom the county has moved to another township: the county warns them there.
+func (r resident) isMisplaced() bool {
+	movedByCounty := r.countysName != "" && r.siteDivision.At(warning.County).Contains(r.Division)
+	return r.siteDivision != "" && r.Division != "" && !r.siteDivision.Contains(r.Division) && !movedByCounty
+}
+
 // cover says whether an area covers a person. They count as outside only if their division or a fresh fix
 // puts them outside every zone.
 func (r resident) cover(area warning.Area, now time.Time) warning.Cover {
@@ -87,6 +96,9 @@ func (r resident) cover(area warning.Area, now time.Time) warning.Cover {
 		zone, byDivision, byLocation := area[i:i+1], warning.Unknown, warning.Unknown
 		if r.Division != "" {
 			byDivision = zone.CoversDivision(r.Division)
+		}
+		if r.isMisplaced() {
+			byDivision = max(byDivision, zone.CoversDivision(r.siteDivision))
 		}
 		if r.fix.At != 0 {
 			byLocation = zone.CoversPosition(warning.Point{Lat: r.fix.Lat, Lon: r.fix.Lon})
@@ -348,6 +360,9 @@ func (c *chooser) recipient(p resident) state.Recipient {
 	prior, cover := c.earlier[p.Unit], warning.Outside
 	if n.Kind.Warns() {
 		r.Part, cover = p.part(n.Warning.Warning, c.now)
+		if p.isMisplaced() && !n.Warning.Touches(p.Division) { // or they might be told that they are out of its area
+			r.Division = p.siteDivision
+		}
 	}
 	part := n.Part(r.Part)
 	inAudience := cover != warning.Outside && !part.AllClear && p.inAudienceOf(n)

@@ -1,6 +1,7 @@
 package notify_test
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -56,6 +57,32 @@ func TestOnlyThoseWhoAreShownToBeOutsideAreLeftOut(t *testing.T) {
 			t.Errorf("%s: %s, want %s (%v)", name, got, c.want, err)
 		}
 	}
+}
+
+func TestACodeOutsideTheSiteLeavesNobodyOut(t *testing.T) {
+	s := newCounty(t)
+	s.addPerson(state.Contact{Unit: 10001, Division: "331142100000", Duty: "镇长"}) // two digits are swapped
+	for area, want := range map[warning.Division]string{
+		"331124000000": "[area]", "331124101000": "[unknown]", "331142000000": "[area]", "331123000000": "[]",
+	} {
+		w := warning.Warning{Parts: []warning.Part{{Area: warning.Area{{Divisions: []warning.Division{area}}}}}}
+		if got := s.whyChosen(w); got != want {
+			t.Errorf("a warning for %s: %s, want %s", area, got, want)
+		}
+	}
+}
+
+func (s *site) whyChosen(w warning.Warning) string {
+	n := state.Notice{Kind: state.WarningIssued, Warning: &state.StoredWarning{Warning: w}}
+	list, err := state.Look(s, func(v *state.View) ([]state.Recipient, error) {
+		return notify.Choose(v, n, s.cfg, s.now())
+	})
+	s.must(err)
+	var reasons []string
+	for _, r := range list {
+		reasons = append(reasons, string(r.Why))
+	}
+	return fmt.Sprint(reasons)
 }
 
 func TestAPartnersDeviceIsChosenOnlyByNameOrWithinTheArea(t *testing.T) {
