@@ -45,6 +45,37 @@ func TestATownshipUnderItsCityKeepsItsCountysGroups(t *testing.T) {
 	}
 }
 
+func TestATownshipUnderItsCityGetsItsCountysWarnings(t *testing.T) {
+	p := newProvince(t, 2, 2, 2)
+	p.Sites[county].Do(command.SitePlaceSet, state.SitePlace{Parent: city, Code: "331124"})
+	p.run(20 * time.Second)
+	p.Sites[township].Join(p.Sites[city], "331124101")
+	p.Sites[cousin].Join(p.Sites[city], "331124102") // it never was the county's
+	p.run(time.Minute)
+	id := p.warnFrom(county)
+	p.run(20 * time.Second)
+	if n, err := p.Sites[township].State().Notice(id); err != nil || !n.Open() || n.Watched != 0 {
+		t.Fatalf("at the township: %+v, %v", n, err)
+	}
+	p.Sites[township].Do(command.NoticeList, state.NoticeListing{Notice: id, Complete: true})
+	p.Sites[township].Do(command.NoticeReport, state.IDKey{ID: id})
+	p.run(20 * time.Second)
+	v := p.Sites[county].State()
+	n, _ := v.Notice(id)
+	silent, err := v.SilentSites(n)
+	isNamed := func(s fusion.Site) bool {
+		return slices.ContainsFunc(silent, func(x state.SentSite) bool { return x.Site == s })
+	}
+	if err != nil || isNamed(township) || !isNamed(cousin) {
+		t.Errorf("the county is told that it misses %+v: %v", silent, err)
+	}
+	p.follow(county, id, warning.Cancel, "330000")
+	p.run(20 * time.Second)
+	if n, _ := p.Sites[township].State().Notice(id); n.Cause != state.NoticeCancelled {
+		t.Errorf("after the lifting: %+v", n)
+	}
+}
+
 func (p *province) endOrder(giver fusion.Site) {
 	r := p.lastOrder(giver)
 	r.End, r.Cause = state.MillisOf(p.Now), state.RollStopped

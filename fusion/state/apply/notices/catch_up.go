@@ -35,7 +35,7 @@ func warnNewcomers(c *apply.Change, enrolled fusion.Site) {
 	}
 	below := peersBelow(c)
 	for _, n := range inForce {
-		lacking := c.EnrolledPeers(slices.DeleteFunc(n.Concerned(below), func(s fusion.Site) bool {
+		lacking := c.EnrolledPeers(slices.DeleteFunc(concernedSites(c, n, below), func(s fusion.Site) bool {
 			return s != enrolled && slices.Contains(n.Below, s)
 		}))
 		switch {
@@ -263,8 +263,8 @@ func wasSentNotice(c *apply.Change, notice fusion.ID, s fusion.Site) bool {
 	return (n.Kind == state.CallList || state.TreeOf(c).Members.Has(s)) && slices.Contains(n.Below, s)
 }
 
-// nameSitesOutside marks a site as not reached if it lies in our division and in our own warning's area, but isn't
-// below us. For example, a township whose parent has become the city accepts no warnings from its county.
+// nameSitesOutside names the sites that lie in our division and in our own warning's area, but aren't below us, as not
+// reached until they report. Only our former children get the warning: see displacedChildren.
 func nameSitesOutside(c *apply.Change, n state.Notice) {
 	beganHere := len(n.Above) == 0 && n.Watched == 0
 	if !beganHere || !n.Open() || !n.Kind.Warns() || n.Audience.NamedOnly {

@@ -28,12 +28,42 @@ func sendDown(c *apply.Change, n *state.Notice, earlier []state.Notice) {
 		n.Below = append(n.Below, old.Below...)
 	}
 	if !n.Audience.NamedOnly && (n.Kind.Warns() || n.Orphan) {
-		n.Below = append(n.Below, n.Concerned(peersBelow(c))...)
+		n.Below = append(n.Below, concernedSites(c, *n, peersBelow(c))...)
 	}
 	live, orphans := c.EnrolledPeers(n.Below), orphansFor(c, *n, earlier)
 	n.Below = slices.Concat(state.Without(recentlyCutOut(c, n.Below, live), orphans...), live, orphans)
 	sendNotice(c, *n, slices.Concat(live, orphans))
 	sendAsFlash(c, *n, live)
+}
+
+// concernedSites lists the sites in a warning's area, among those below and our displaced children.
+func concernedSites(c *apply.Change, n state.Notice, below []state.Peer) []fusion.Site {
+	return append(n.Concerned(below), n.Concerned(displacedChildren(c, n))...)
+}
+
+// displacedChildren lists the sites that still lie in our division after they have left us, such as a township that
+// went under its city. It leaves out those that get the warning from its sender, and those that would refuse ours.
+func displacedChildren(c *apply.Change, n state.Notice) (sites []state.Peer) {
+	if !state.IsUpgraded(c) {
+		return nil
+	}
+	for s := range apply.DisplacedFrom(c, tree.SetOf(c.Self().Number)).All() {
+		t := state.TreeOf(c)
+		warnsIt := func(above fusion.Site) bool { return n.CameFrom(above) && t.Within(s, above) }
+		if t.Members.Has(s) && !apply.MayRun04(c, s) && !slices.ContainsFunc(n.Above, warnsIt) {
+			sites = append(sites, state.Peer{Site: s, Code: state.EntryOf(c, t, s).Code})
+		}
+	}
+	return sites
+}
+
+// mayWarnUs reports whether a site is above us, or is the former parent in whose division we still lie.
+func mayWarnUs(c *apply.Change, s fusion.Site) bool {
+	self := c.Self().Number
+	if slices.Contains(state.SitesAbove(c, self), s) {
+		return true
+	}
+	return state.IsUpgraded(c) && state.TreeOf(c).Members.Has(s) && apply.DisplacedFrom(c, tree.SetOf(s)).Has(self)
 }
 
 // orphansFor lists the orphans below us that need a notice. An orphan is a site below a revoked one. Its next parent
@@ -144,8 +174,7 @@ func takeNotice(c *apply.Change, x state.NoticeOp, o *op.Op, _ uint64) error {
 	switch {
 	case x.Call != nil:
 		return takeCallList(c, n, old, *x.Call, o.Origin)
-	case n.Warning != nil && x.Return == nil && // a warning from a site that is above us, or was
-		(slices.Contains(state.SitesAbove(c, self), o.Origin) || changesSendersWarnings(c, n, o.Origin)):
+	case n.Warning != nil && x.Return == nil && (mayWarnUs(c, o.Origin) || changesSendersWarnings(c, n, o.Origin)):
 		takeFromAbove(c, n, old, o.Origin)
 	case n.ID.IsZero() || !slices.Contains(state.SitesAbove(c, o.Origin), self):
 		return fusion.E(fusion.NotAllowed, "not_above", "site %d isn't above this one, so it can't warn its people", o.Origin)

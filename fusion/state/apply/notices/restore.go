@@ -81,7 +81,7 @@ func takeReturned(c *apply.Change, n state.Notice, x state.NoticeReturn, from fu
 		n.Below = append(n.Below, old.Below...)
 	}
 	if n.Kind.Warns() {
-		n.Below = append(n.Below, n.Concerned(peersBelow(c))...)
+		n.Below = append(n.Below, concernedSites(c, n, peersBelow(c))...)
 	}
 	n.Below = c.EnrolledPeers(n.Below)
 	if n.Open() {
