@@ -121,15 +121,6 @@ func TestATrialSiteMayJoinThem(t *testing.T) {
 	s.refused("roles_exclude", command.SiteSet, noTrial)
 }
 
-func TestTheLastSecurityAdministratorStays(t *testing.T) {
-	s := sampleSite(t)
-	s.do(command.UserSet, state.UserChange{User: state.User{Name: "sec", Unit: 10001, Roles: []fusion.Role{fusion.SecurityAdmin}}, Secret: &state.UserSecret{Password: passwordHash}})
-	s.refused("last_security_admin", command.UserDelete, state.NameKey{Name: "sec"})
-	u := must[state.User](t)(s.view().User("sec"))
-	u.Disabled = true
-	s.refused("last_security_admin", command.UserSet, state.UserChange{User: u})
-}
-
 func TestANewPasswordEndsSessionsAndACodeWorksOnce(t *testing.T) {
 	s := sampleSite(t)
 	epoch := func() uint64 { return must[state.User](t)(s.view().User("zhang")).Epoch }

@@ -109,8 +109,12 @@ func (c *Change) StoreUnit(u state.Unit) error {
 	if u.Revoked {
 		c.noteRevocation(u.Number)
 	}
+	lost := c.rolesLostWith(u)
 	u.Revision = c.NextSeq()
 	c.Save(table.Unit.Of(u.Number), u)
+	if err := c.keepAdministrators(lost); err != nil {
+		return err
+	}
 	c.retellUnit(u)
 	if c.isOurTerminal(u.Number) && u.Revoked {
 		if err := c.cutPeer(state.PeerKey{Site: u.Number.Terminal()}); err != nil {

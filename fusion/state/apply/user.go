@@ -70,7 +70,7 @@ func (c *Change) setUser(x state.UserChange) error {
 			return err
 		}
 	}
-	return c.keepSecurityAdmin(old)
+	return c.keepAdministrators(c.activeRoles(old))
 }
 
 func (c *Change) checkUser(u state.User) error {
@@ -119,21 +119,6 @@ func (c *Change) SaveUser(old, u state.User) {
 	if u.Disabled {
 		c.Rules.On.LoginsEnded.Run(c, u.Name)
 	}
-}
-
-// keepSecurityAdmin refuses a change that would leave no security administrator: nobody could make another
-// one.
-func (c *Change) keepSecurityAdmin(was state.User) error {
-	if was.Disabled || !slices.Contains(was.Roles, fusion.SecurityAdmin) {
-		return nil
-	}
-	users := kv.List[state.User](c, table.User.Key())
-	for _, u := range users {
-		if !u.Disabled && slices.Contains(u.Roles, fusion.SecurityAdmin) {
-			return nil
-		}
-	}
-	return refuse.Conflict("last_security_admin", "nobody would be left to manage users")
 }
 
 func (c *Change) saveSecret(name string, s state.UserSecret) error {
@@ -229,7 +214,7 @@ func (c *Change) DeleteUser(k state.NameKey) error {
 	if err := c.endPhonesOf(u.Name); err != nil {
 		return err
 	}
-	return c.keepSecurityAdmin(u)
+	return c.keepAdministrators(c.activeRoles(u))
 }
 
 // vacate removes a deleted user from every position.
