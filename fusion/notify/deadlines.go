@@ -161,7 +161,8 @@ func (s *Sender) checkPerson(v *state.View, d *deadlines, p *person) error {
 		return err
 	}
 	// The deputy is called when each of the person's telephones has rung once, or if there is no time for that.
-	unanswered := p.Calls >= len(s.telephones(d.Exercise, p)) && !p.Calling && !p.takenByDispatcher()
+	unanswered := p.Calls >= len(s.telephones(d.Exercise, p)) && !p.Calling && !p.takenByDispatcher() &&
+		!p.mayStillReply(d.now)
 	if p.Deputy == 0 && (unanswered || d.isOverdue(p)) {
 		if err := d.addDeputy(v, p); err != nil {
 			return err

@@ -3,10 +3,21 @@ package notify
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 )
+
+// replyWait is how long somebody whose telephone hasn't rung may take to answer a text, before their deputy is asked.
+const replyWait = 2 * time.Minute
+
+// mayStillReply reports whether it is too early to tell a deputy that a person can't be reached.
+func (p *person) mayStillReply(now time.Time) bool {
+	texted := p.text.UnderWay() || p.text.Outcome == state.AttemptSent
+	rang := p.call.Outcome == state.AttemptNoAnswer || p.call.Outcome == state.AttemptAnswered
+	return texted && !rang && now.Sub(p.listedAt) < replyWait
+}
 
 // addDeputy asks a person's deputy to stand in, and lists the deputy if necessary.
 func (d *deadlines) addDeputy(v *state.View, p *person) error {

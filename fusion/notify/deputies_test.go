@@ -99,3 +99,23 @@ func TestADeputyWhoSaysMoreThanReceivedCoversNobody(t *testing.T) {
 		}
 	})
 }
+
+func TestADeputyIsNotAskedRightAfterTheText(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newCounty(t)
+		s.cfg.Rules[0].Unread = time.Second
+		s.onCall = func(context.Context, notify.Call) notify.Outcome { return notify.Busy }
+		s.addPerson(state.Contact{Unit: deputy, Duty: "副镇长"})
+		s.addPerson(state.Contact{Unit: head, Duty: "镇长", Deputy: deputy})
+		s.start("a", "sms")
+		id := s.warn(warning.Red)
+		s.runUntil(110 * time.Second)
+		if r := s.recipient(id, head); r.Deputy != 0 || r.Texts != 1 || r.Calls == 0 {
+			t.Errorf("before the head had time to reply: %+v", r)
+		}
+		s.runUntil(130 * time.Second)
+		if r := s.recipient(id, head); r.Deputy != deputy {
+			t.Errorf("after two minutes: %+v", r)
+		}
+	})
+}
