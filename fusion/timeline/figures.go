@@ -11,7 +11,9 @@ import (
 
 // Figures are the numbers of a review's report.
 type Figures struct {
-	Began  Millis       `json:"began"`  // the subject's start, or else the timeline's
+	// Began is when the site learned of the incident, as for its reports' deadlines. Otherwise it is the subject's
+	// start, or the timeline's.
+	Began  Millis       `json:"began"`
 	Counts map[Kind]int `json:"counts"` // the items of each kind
 	// Others counts the items that were left out: real ones in an exercise's timeline, or an exercise's in a real one.
 	Others int `json:"others,omitempty"`
@@ -114,8 +116,8 @@ type spellKey struct {
 func (r *Reader) Figures(ctx context.Context) (Figures, error) {
 	t := tally{taken: map[string]Millis{}, reaches: map[string]*Reach{}, spells: map[spellKey]*Spell{},
 		withdrawn: map[string]bool{}, added: map[string]string{},
-		Figures: Figures{Began: cmp.Or(r.subject.Began, r.from), Counts: map[Kind]int{}, FirstReports: []Item{},
-			Moments: []Item{}, Reaches: []*Reach{}, Outages: []*Spell{}}}
+		Figures: Figures{Began: cmp.Or(r.subject.Learned, r.subject.Began, r.from), Counts: map[Kind]int{},
+			FirstReports: []Item{}, Moments: []Item{}, Reaches: []*Reach{}, Outages: []*Spell{}}}
 	kinds := slices.DeleteFunc(Kinds(), func(k Kind) bool { return k == Position })
 	err := r.walk(ctx, Filter{Kinds: kinds}, func(page Page) error {
 		for _, x := range page.Items {

@@ -52,3 +52,19 @@ func TestAMissedPersonIsNamedWithTownshipVillageAndDuty(t *testing.T) {
 	p.run(time.Minute)
 	wantText(t, "the post", p.review(s).figures().Reaches[0].Missed[0].Post, "&{古市镇 山下村 村主任}")
 }
+
+func TestTheFirstReportsTimeCountsFromTheNews(t *testing.T) {
+	p := newProvince(t)
+	s := p.township
+	learned := state.MillisOf(p.Now.Add(-13*time.Minute - 28*time.Second))
+	id := s.Do(command.ReportDraft, state.ReportDrafting{
+		Form: state.ReportForm{Kind: "11D01", Title: "滑坡", Learned: learned}})
+	draft, _ := s.State().Report(id)
+	p.run(5 * time.Second)
+	s.Do(command.ReportSign, state.ReportSigning{ID: id, Revision: draft.Revision, Signer: "镇长"})
+	p.run(time.Minute)
+	slide := state.Timeline{Title: "滑坡", Kind: state.IncidentTimeline, From: p.began, To: p.now(), About: draft.Incident}
+	f := review{p, s, s.Do(command.TimelineSet, slide)}.figures()
+	took := time.Duration(f.FirstReports[0].At-f.Began) * time.Millisecond
+	wantText(t, "the first report took", took.Round(time.Second), "13m33s")
+}

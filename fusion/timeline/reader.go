@@ -37,6 +37,7 @@ type Reader struct {
 type Subject struct {
 	Title, Exercise string
 	Began, Ended    Millis
+	Learned         Millis // when the site learned of an incident, which may be before it was opened; 0: unknown
 }
 
 // SubjectOf looks a subject up.
@@ -44,13 +45,14 @@ func SubjectOf(v *state.View, kind state.TimelineSubject, id fusion.ID) (Subject
 	switch kind {
 	case state.IncidentTimeline:
 		x, err := v.Incident(id)
-		return Subject{x.Title, x.Exercise, cmp.Or(x.Began, x.Opened), x.Closed}, err
+		chain, _ := v.ReportChain(id) // an incident without reports has none
+		return Subject{x.Title, x.Exercise, cmp.Or(x.Began, x.Opened), x.Closed, chain.Learned}, err
 	case state.ResponseTimeline:
 		x, err := v.PlanRun(id)
-		return Subject{x.Name, x.Exercise, x.Started, x.Ended}, err
+		return Subject{x.Name, x.Exercise, x.Started, x.Ended, 0}, err
 	case state.ExerciseTimeline:
 		x, err := v.Exercise(id)
-		return Subject{x.Name, x.Name, x.Began, x.Ended}, err
+		return Subject{x.Name, x.Name, x.Began, x.Ended, 0}, err
 	}
 	return Subject{}, nil
 }
