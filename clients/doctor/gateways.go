@@ -13,7 +13,7 @@ var (
 	gatewayDown = problem.Kind{Name: "gateway_down",
 		What: say("设备“{0}”{1}", "Gateway {0} {1}"),
 		Why:  say("{2}", "{2}"),
-		Do:   say("{3}详见“运行状况”页。{4}", "{3} See the page Health. {4}")}
+		Do:   say("{3}{4}", "{3} {4}")}
 )
 
 // faults says what each fault of a gateway is, and what to do.

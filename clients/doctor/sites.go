@@ -31,8 +31,7 @@ var (
 	linkDown = problem.Kind{Name: "link_down",
 		What: say("到站点 {1} 的 {2} 链路不通", "The {2} link to site {1} carries nothing"),
 		Why:  say("少了一条通路；其他链路再断，就会失去联系。", "If the other links fail too, the site is cut off."),
-		Do: say("检查两端的设备和线路，详见“运行状况”页。",
-			"Check the devices and the line at both ends. The page Health has details.")}
+		Do:   say("检查两端的设备和线路。", "Check the devices and the line at both ends.")}
 	oldRelease = problem.Kind{Name: "old_release",
 		What: say("站点 {1} 的版本较旧", "Site {1} runs an older release"),
 		Why:  say("它可能显示不了本站发去的部分内容。", "It may not show all that this site sends."),

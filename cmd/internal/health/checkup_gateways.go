@@ -83,7 +83,11 @@ func (s *Checkups) textProbes(e inventory) (probes []checkup.Probe) {
 			probes = append(probes, checkup.Known(thing, checkup.DeviceDown, why))
 		default:
 			probes = append(probes, checkup.Probe{Thing: thing, Send: func(ctx context.Context) checkup.Finding {
-				return e.cfg.Checkup.SendText(ctx, t, s.Config.Node, s.NewID())
+				found := e.cfg.Checkup.SendText(ctx, t, s.Config.Node, s.NewID())
+				if why, down := s.inventory().down(t.Name()); down && found.Cause == checkup.InUse {
+					return checkup.Finding{Cause: checkup.DeviceDown, Detail: why} // as the list of problems says
+				}
+				return found
 			}})
 		}
 	}

@@ -87,7 +87,7 @@ var causes = map[string]cause{
 		"请对方确认设备已开机；检查天线、线路、频率和卡的余额。",
 		"Ask whether the other device is on. Check antennas, cables, frequencies and the card's credit."),
 	DeviceDown: fails("设备或对端不可用", "The device or its peer is down",
-		"到“运行状况”页查看原因，检查电源、接线和账号。", "See the page Health. Check power, cables and the account."),
+		"检查电源、接线和账号。", "Check power, cables and the account."),
 	notRegistered: fails("话机没有注册", "The telephone isn't registered",
 		"检查话机的电源、网线和账号。", "Check its power, cable and account."),
 	callFailed: fails("呼叫没有接通", "The call wasn't put through",

@@ -73,6 +73,11 @@ func TestOnlyTheOtherEndPassesALine(t *testing.T) {
 			return BackupProbe(Thing{}, rehearse).Send(t.Context())
 		}
 		talked := radio.State{Sent: 1, Bursts: 1}
+		for reason, want := range map[string]string{"peer_busy": textRefused, "sms_rate": InUse} {
+			if got := text(fusion.E(fusion.Busy, reason, "not now")); got.Cause != want {
+				t.Errorf("%s: %+v, want %s", reason, got, want)
+			}
+		}
 		for want, got := range map[string]Finding{
 			delivered: text(nil, true), undelivered: text(nil, false), noReport: text(nil), textRefused: text(failure),
 			radioAnswered: onAir(radio.State{Sent: 1}, talked), radioSilent: onAir(talked, talked),

@@ -3,6 +3,7 @@ package checkup
 import (
 	"cmp"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -24,7 +25,7 @@ func emergency(v *state.View, now time.Time) error {
 	runs, err3 := v.OpenRuns()
 	notices, err4 := v.OpenNotices()
 	switch {
-	case len(alerts) > 0:
+	case slices.ContainsFunc(alerts, isUrgent):
 		return Obstacle("alert", "a call for help is open")
 	case len(runs) > 0:
 		return Obstacle("plan", "a response plan is in force")
@@ -46,3 +47,6 @@ func emergency(v *state.View, now time.Time) error {
 	}
 	return errors.Join(err1, err2, err3, err4)
 }
+
+// isUrgent is false for an alert that only reminds of unread texts and missed calls.
+func isUrgent(a state.Alert) bool { return a.Carries != state.CarriedUnread }

@@ -67,7 +67,8 @@ func (s Settings) SendText(ctx context.Context, t notify.Texter, node string, id
 	text.Delivered = func(ok bool) { report <- ok }
 	if err := t.Send(ctx, text); err != nil {
 		detail := strings.ReplaceAll(fusion.DetailOf(err), to, "…")
-		if fusion.FaultOf(err) == fusion.Busy {
+		serviceFailed := fusion.ReasonOf(err) == "peer_busy" // such as HTTP status 500
+		if fusion.FaultOf(err) == fusion.Busy && !serviceFailed {
 			return Finding{InUse, detail}
 		}
 		return Finding{textRefused, detail}

@@ -120,7 +120,7 @@ var unprovedLine = problem.Kind{
 	Name: failedLine.Name,
 	What: problem.Say("曾不合格，复查未证实：{1}（{2}）。{3}", "Failed earlier, and not proved since: {1} ({2}). {3}"),
 	Why:  problem.Say("还不能确定已经修好。", "It may not be mended."),
-	Do:   problem.Say("{4}见“运行状况”页。", "{4} See the page Health."),
+	Do:   problem.Say("{4}", "{4}"),
 }
 
 // Problems lists the lines that have failed, and not passed since.

@@ -161,6 +161,26 @@ func TestACallForHelpStopsACheckupAndFailsNothing(t *testing.T) {
 	})
 }
 
+func TestAnUnreadTextHoldsNoCheckupUp(t *testing.T) {
+	inSite(t, func(s *testSite) {
+		r, _ := s.start("a", Settings{})
+		s.do(command.SiteSet, state.Site{Number: 1, Name: "松阳县", Realm: "test", Incarnation: 1})
+		for i, c := range []struct {
+			kind state.Carried
+			want string
+		}{{state.CarriedUnread, ""}, {state.CarriedPlea, "checkup_alert"}} {
+			id := fusion.ID{byte(i + 1)}
+			s.do(command.AlertCarry, state.Carrying{Matter: id, Kind: c.kind, Parts: []fusion.ID{id},
+				Since: state.MillisOf(time.Now()), Text: "短信"})
+			alerts, _ := state.Look(s.record, (*state.View).OpenAlerts)
+			_, err := r.Prepare()
+			if len(alerts) != i+1 || (err == nil) != (c.want == "") || (err != nil && fusion.ReasonOf(err) != c.want) {
+				s.Errorf("%s: %v with %d alerts", c.kind, err, len(alerts))
+			}
+		}
+	})
+}
+
 func TestTheScheduleBeginsOneCheckup(t *testing.T) {
 	inSite(t, func(s *testSite) {
 		at := time.Now().Add(time.Minute).In(fusion.Beijing())
