@@ -79,7 +79,8 @@ func (s *screening) believeLiftingHeadline() {
 // warning, and was held or dismissed. This copy must then not pass in its place.
 func (s *screening) copiesDoubtedLifting() bool {
 	return slices.ContainsFunc(s.known, func(k knownMessage) bool {
-		doubted := k.aside.why == state.ArrivalPartial || (k.aside.why == state.ArrivalDismissed && s.liftsMoreThan(k))
+		doubted := k.aside.why == state.ArrivalPartial || k.aside.why == state.ArrivalNarrowed ||
+			(k.aside.why == state.ArrivalDismissed && s.liftsMoreThan(k))
 		return doubted && sameMessage(s.Warning, k.Warning)
 	})
 }

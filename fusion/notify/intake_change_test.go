@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/warning"
@@ -78,6 +79,26 @@ func TestABareCopyOfAPartialLiftingLiftsNothing(t *testing.T) {
 				s.t.Errorf("dismissed %t: the warning or the hold has ended", dismissed)
 			}
 			s.expect(s.nmc(331124, 9, "解除冰雹橙色"), "", 3)
+		})
+	}
+}
+
+func TestAPartialLiftingThatWasCarriedOutIsNotCalledDismissed(t *testing.T) {
+	for _, want := range []state.ArrivalReason{state.ArrivalNarrowed, state.ArrivalDismissed} {
+		withIntake(t, func(s intakeSite) {
+			orange := s.expect(s.qweather(0, "发布冰雹橙色", ""), "", 3)
+			held := s.expect(described("其余乡镇继续有效。", s.qweather(1, "解除冰雹橙色", "q0")), "held partial", 0)
+			if want == state.ArrivalNarrowed {
+				s.write(func(w notify.Writer) (state.Notice, error) {
+					return w.Update(orange, notify.WarningDraft{Divisions: []string{"331124101"}})
+				})
+				s.settle() // its texts go out
+			}
+			s.do(command.ArrivalClose, state.ArrivalClosing{ID: held, Why: state.ArrivalDismissed})
+			if closed := s.arrivals(state.ArrivalClosed); len(closed) != 1 || closed[0].Why != want {
+				s.t.Errorf("%+v, want %s", closed, want)
+			}
+			s.expect(s.nmc(331124, 1, "解除冰雹橙色"), "closed duplicate", 0)
 		})
 	}
 }

@@ -30,7 +30,8 @@ func (k knownMessage) undecided() bool {
 }
 
 func (k knownMessage) putToDispatcher() bool {
-	return k.aside.state == state.ArrivalHeld || k.aside.why == state.ArrivalDismissed
+	return k.aside.state == state.ArrivalHeld || k.aside.why == state.ArrivalDismissed ||
+		k.aside.why == state.ArrivalNarrowed
 }
 
 // bySite reports whether one of our sites wrote a message, and not an outside issuer.

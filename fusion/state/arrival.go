@@ -73,6 +73,7 @@ const (
 	ArrivalLiftsNothing ArrivalReason = "lifts_nothing"
 	ArrivalReleased     ArrivalReason = "released"
 	ArrivalDismissed    ArrivalReason = "dismissed"
+	ArrivalNarrowed     ArrivalReason = "narrowed" // a dispatcher has carried a partial lifting out by an update
 )
 
 // Notice returns the notice that would distribute the arrival.

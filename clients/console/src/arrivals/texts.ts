@@ -14,7 +14,7 @@ export const zh = {
       partial: '可能只解除或降级了一部分，原预警仍有效',
       differs: '已按另一来源发出，但这份表明仍有预警生效。请核对；转发不会恢复已结束的预警，须另行发布',
       fuller: '此前只发出了标题，这份有正文和防御指南。转发即补发；区域以这份为准',
-      released: '已转发', dismissed: '已决定不予转发',
+      released: '已转发', dismissed: '已决定不予转发', narrowed: '已通过更新原预警执行',
     },
   },
   reason: {
@@ -42,7 +42,7 @@ export const en: typeof zh = {
       partial: 'It may lift or lower only a part, so the warning stands',
       fuller: 'Only its headline went out. Forward this copy to send its full text to its own area',
       differs: 'Another copy went out, but this one keeps a warning in force. If that has ended, issue it anew',
-      released: 'Forwarded', dismissed: 'Dismissed',
+      released: 'Forwarded', dismissed: 'Dismissed', narrowed: 'Carried out by an update of the warning',
     },
   },
   reason: {

@@ -88,12 +88,25 @@ func closeArrival(c *apply.Change, x state.ArrivalClosing) error {
 		return err
 	case words == "":
 		return refuse.Bad("bad_cause", "a received warning can't be closed as %.20q", string(x.Why))
+	case x.Why == state.ArrivalDismissed && wasCarriedOut(c, a):
+		SettleArrival(c, a, state.ArrivalNarrowed, "收到的部分解除已通过更新原预警执行") // "carried out by an update"
 	case a.State != state.ArrivalClosed:
 		SettleArrival(c, a, x.Why, words)
 	case x.Why == state.ArrivalDismissed && a.Why != x.Why:
 		return a.Decided()
 	}
 	return nil
+}
+
+// wasCarriedOut reports whether a dispatcher has updated the warning of a partial lifting while that was held.
+func wasCarriedOut(c *apply.Change, a state.WarningArrival) bool {
+	if a.Why != state.ArrivalPartial || !state.IsUpgraded(c) {
+		return false
+	}
+	return slices.ContainsFunc(localChanges(c, a.Warning.Warning), func(id fusion.ID) bool {
+		update, _ := kv.Get[state.Notice](c, state.NoticeKey(id))
+		return update.At >= a.At
+	})
 }
 
 func arrival(c *apply.Change, id fusion.ID) (state.WarningArrival, error) {
