@@ -162,6 +162,52 @@ func TestAStepHasTheRightsThatItsUserHasWhenItRuns(t *testing.T) {
 	r.runAndExpect(run, "failed:right_missing done")
 }
 
+func TestAPlanGoesOnWhenItsDispatcherIsDeleted(t *testing.T) {
+	r := newPlanSite(t, "- {level: IV, do: message, title: 通报, to: [一组], text: 到岗, after: 30m}")
+	run := r.start(4)
+	byHand := state.StepChange{Run: run,
+		Step: &state.Step{Kind: state.MessageStep, Title: "手写", To: []string{"一组"}, Text: "不在预案中"}}
+	if err := r.WriteAs(t.Context(), command.StepAdd, fusion.ID{}, "dora", "", byHand); err != nil {
+		t.Fatal(err)
+	}
+	bob, _ := state.Find(r.Record, (*state.View).User, "bob")
+	bob.Roles = []fusion.Role{fusion.Dispatcher}
+	r.Do(command.UserSet, state.UserChange{User: bob})
+	r.Do(command.UserDelete, state.NameKey{Name: "dora"})
+	r.clockOffset = time.Hour
+	if steps := r.runAndExpect(run, "done failed:user_unknown"); steps[0].By != "bob" {
+		t.Errorf("%+v", steps[0])
+	}
+}
+
+func TestRaisingTheLevelAgainCallsOnlyThoseWhoHaveNotJustConfirmed(t *testing.T) {
+	r := newPlanSite(t, "- {level: III, do: call, title: 叫应, to: [领导], text: 到岗}")
+	run := r.start(3)
+	first := r.runAndExpect(run, "done")[0].Result
+	r.Do(command.NoticeList, state.NoticeListing{Notice: first.Objects[0], Complete: true,
+		Recipients: []state.Recipient{{Unit: aliceUnit, Rule: 1}, {Unit: bobUnit, Rule: 1}}})
+	r.Do(command.NoticeFind, state.Findings{Items: []state.Finding{
+		{Notice: first.Objects[0], Unit: aliceUnit, What: state.FoundConfirmed, Means: state.ByText}}})
+	lowerAndRaise := func(states string, want ...fusion.Number) {
+		t.Helper()
+		for _, level := range []uint8{4, 3} {
+			err := r.WriteAs(t.Context(), command.RunLevel, fusion.ID{}, "dora", "", state.RunChange{ID: run, Level: level})
+			if err != nil {
+				t.Fatal(err)
+			}
+		}
+		steps := r.runAndExpect(run, states)
+		again := steps[len(steps)-1].Result
+		list, _ := state.Find(r.Record, (*state.View).Notice, again.Objects[0])
+		if !slices.Equal(list.Audience.Units, want) || len(again.Asked) != len(want) {
+			t.Errorf("%v are called and %+v asked, want %v", list.Audience.Units, again.Asked, want)
+		}
+	}
+	lowerAndRaise("done done", bobUnit)
+	r.clockOffset = 2 * time.Hour
+	lowerAndRaise("done done done", aliceUnit, bobUnit)
+}
+
 func TestNamesThatMeanNobodyShowBeforeTheStartAndStopNoOtherStep(t *testing.T) {
 	r := newPlanSite(t, `
 - {level: IV, do: message, title: 甲, to: [县长], text: 到岗}

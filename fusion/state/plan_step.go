@@ -135,6 +135,7 @@ type RunStep struct {
 	Step  Step      `json:"step"`  // as the plan has it
 	State StepState `json:"state"` // how far it is
 	// By is the user whose rights it has: the one who started the run, changed its level, or added the step.
+	// If that user is gone when the step begins, it is the dispatcher who takes it over.
 	By      string `json:"by"`
 	Added   bool   `json:"added,omitempty"`   // it isn't in the plan
 	Repeats int    `json:"repeats,omitempty"` // the earlier step that it repeats

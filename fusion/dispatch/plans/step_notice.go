@@ -1,9 +1,11 @@
 package plans
 
 import (
+	"cmp"
 	"errors"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/dispatch"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/plan"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -21,18 +23,50 @@ func (w *stepWork) callList() error {
 	if len(own) == 0 {
 		return errNobody
 	}
-	d := notify.CallListDraft{Title: w.step.Step.Title, Text: w.text, Audience: state.Audience{Units: own}}
-	if d.Audience.Groups, err = state.Look(w.steps.Record, w.groupsWithForeignMembers); err != nil {
+	confirmed, err1 := state.Look(w.steps.Record, w.confirmedLately)
+	groups, err2 := state.Look(w.steps.Record, w.groupsWithForeignMembers)
+	isToCall := func(n fusion.Number) bool { return !confirmed[n] }
+	own = dispatch.Filter(own, isToCall)
+	if err := cmp.Or(err1, err2); err != nil || len(own)+len(groups) == 0 {
 		return err
 	}
+	d := notify.CallListDraft{Title: w.step.Step.Title, Text: w.text,
+		Audience: state.Audience{Units: own, Groups: groups}}
 	if within := w.step.Step.Within; within > 0 {
 		d.Rule = &state.CallRule{Overdue: within}
 	}
 	err = w.addNotice(func(x notify.Writer) (state.Notice, error) { return x.CallList(d) })
 	if err == nil {
-		w.noteAsked(w.units)
+		w.noteAsked(dispatch.Filter(w.units, isToCall))
 	}
 	return err
+}
+
+// confirmationLasts is short, since people go home after a level is lowered.
+const confirmationLasts = state.Millis(3600_000)
+
+// confirmedLately returns those who needn't be called when a change of level runs the step again, since they have just
+// confirmed the same words. A dispatcher who repeats a step means everybody.
+func (w *stepWork) confirmedLately(v *state.View) (map[fusion.Number]bool, error) {
+	confirmed := make(map[fusion.Number]bool)
+	if w.step.Added || w.step.Repeats != 0 {
+		return confirmed, nil
+	}
+	for _, id := range w.earlierObjects(state.CallStep, w.step.Step.Title) {
+		if list, err := v.Notice(id); err != nil || list.Text != w.text { // other words outdate all before them
+			break
+		}
+		err := v.EachRecipient(id, 0, 0, func(r state.Recipient) bool {
+			if r.Confirmed.At != 0 && w.step.Began-r.Confirmed.At < confirmationLasts {
+				confirmed[r.Unit] = true
+			}
+			return true
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	return confirmed, nil
 }
 
 // groupsWithForeignMembers lists those of the step's groups that have members at other sites. A call list

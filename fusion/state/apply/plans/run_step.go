@@ -10,6 +10,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/apply/notices"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/state/refuse"
+	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
 // This file moves the steps of a run through their states. A step waits until it is due. The runner, in
@@ -94,7 +95,7 @@ func progressStep(c *apply.Change, x state.StepChange) error {
 		saveStep(c, s)
 		return nil
 	case begins && s.State == state.StepWaiting:
-		s.State, s.Began = state.StepRunning, c.At()
+		s.State, s.Began, s.By = state.StepRunning, c.At(), stepUser(c, s)
 		saveStep(c, s)
 		return nil
 	case begins || s.State != state.StepRunning:
@@ -115,6 +116,27 @@ func progressStep(c *apply.Change, x state.StepChange) error {
 	}
 	saveStep(c, s)
 	return nil
+}
+
+// stepUser returns the user in whose name a step begins. If its own can no longer log in, another dispatcher takes it
+// over, so that the plan goes on and somebody gets the replies. What that user added by hand, or by a key, isn't done.
+func stepUser(c *apply.Change, s state.RunStep) string {
+	own, there := kv.Get[state.User](c, table.User.Named(s.By))
+	if (there && c.CanLogIn(own)) || s.Added || !s.Key.IsZero() || !state.IsUpgraded(c) {
+		return s.By
+	}
+	dispatchers := slices.DeleteFunc(kv.List[state.User](c, table.User.Key()), func(u state.User) bool {
+		return !u.Dispatches() || !c.CanLogIn(u)
+	})
+	for _, p := range kv.List[state.Position](c, table.Position.Key()) {
+		if slices.ContainsFunc(dispatchers, func(u state.User) bool { return u.Name == p.Occupant }) {
+			return p.Occupant
+		}
+	}
+	if len(dispatchers) == 0 {
+		return s.By
+	}
+	return dispatchers[0].Name
 }
 
 // answerStep records the answer to a task. The task is done when everybody has answered.
