@@ -46,7 +46,8 @@ const sendLabel = computed(() => {
       <label v-for="k in reporting.kind.counts" :key="k">
         <small>{{ w.count[k] }}</small>
         <input
-          v-model="draft.counts[k]" inputmode="numeric" :placeholder="w.field.unknown"
+          v-model="draft.counts[k]" inputmode="numeric"
+          :placeholder="draft.earlier?.[k] === undefined ? w.field.unknown : `${w.field.still} ${draft.earlier[k]}`"
           :aria-invalid="reporting.counted.bad.includes(k)" :data-testid="`count-${k}`"
         />
       </label>

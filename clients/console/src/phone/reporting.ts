@@ -26,8 +26,12 @@ type Texts = Record<string, string>
 interface Draft {
   thread?: ID; stage: ReportStage; kind: string; place: string; occurred: string; text: string; here: boolean
   counts: Texts; supplies: Texts; details: Texts
+  /** The figures of the report that a follow-up continues. A draft of release 0.4 has none. */
+  earlier?: Record<string, number>
 }
-const emptyDraft = (): Draft => ({ stage: 'first', kind: '', place: '', occurred: '', text: '', here: true, counts: {}, supplies: {}, details: {} })
+const emptyDraft = (): Draft => ({
+  stage: 'first', kind: '', place: '', occurred: '', text: '', here: true, counts: {}, supplies: {}, details: {}, earlier: {},
+})
 
 /**
  * The incident report that is being written, and those that were sent. All of it is stored on the phone, which may
@@ -44,7 +48,7 @@ export const useReporting = defineStore('reporting', () => {
   const kind = computed(() => kinds.value.find((k) => k.code === draft.kind) ?? fallbackKind)
   const pickFilled = (keys: string[], texts: Texts) => filled(Object.fromEntries(keys.map((k) => [k, texts[k] ?? ''])))
   /** The typed figures as numbers (`counts`), and the keys of those that are invalid (`bad`). */
-  const counted = computed(() => countsOf(pickFilled(kind.value.counts, draft.counts)))
+  const counted = computed(() => countsOf(pickFilled(kind.value.counts, draft.counts), draft.earlier))
   const hasPlace = () => !!(draft.place.trim() || (draft.here && place.fresh))
   const ready = computed(() => !!draft.kind && !counted.value.bad.length && hasPlace())
 
@@ -94,6 +98,7 @@ export const useReporting = defineStore('reporting', () => {
     const counts = Object.fromEntries(Object.entries(f.counts ?? {}).map(([k, n]) => [k, String(n)]))
     Object.assign(draft, emptyDraft(), {
       thread, stage: 'follow_up', kind: f.kind, place: f.place ?? '', here: !f.place, counts, supplies: { ...f.supplies }, details: { ...f.details },
+      earlier: { ...f.counts },
     })
   }
   async function clear(): Promise<void> { kept.clear(); await setPhotos([]) }

@@ -47,7 +47,9 @@ const kind = computed(() => reports.kinds.find((k) => k.code === fields.kind))
 const asked = computed(() => kind.value ?? reports.kinds.find((k) => k.code === 'OTHER'))
 /** The fields that the kind asks for, plus any that have a value, so that no hidden figure is sent. */
 const visibleKeys = (keys: string[] | undefined, values: Record<string, string>) => [...new Set([...(keys ?? []), ...Object.keys(filled(values))])]
-const counted = computed(() => countsOf(fields.counts))
+const earlier = (props.of && prefilled(props.of).counts) ?? {}
+const counted = computed(() => countsOf(fields.counts, earlier))
+const ifEmpty = (key: string) => (key in earlier ? `${word('field', 'still')} ${earlier[key]}` : word('field', 'unknown'))
 const suggestedLevel = computed(() => higherLevel(counted.value.counts, fields.level))
 const position = computed(() => parsePlace(fields.position))
 /** The first invalid field, or ''. */
@@ -153,10 +155,10 @@ async function attach(e: Event) {
       <label class="field"><span>{{ word('field', 'occurred') }}</span><DateField v-model="fields.occurred" /></label>
       <label class="field"><span>{{ word('field', 'learned') }}</span><DateField v-model="fields.learned" /></label>
       <div class="all figures">
-        <label v-for="k in visibleKeys(asked?.counts, fields.counts)" :key="k" class="field">
+        <label v-for="k in visibleKeys([...asked?.counts ?? [], ...Object.keys(earlier)], fields.counts)" :key="k" class="field">
           <span>{{ word('count', k) }}</span>
           <input
-            v-model="fields.counts[k]" inputmode="numeric" :placeholder="word('field', 'unknown')" :aria-invalid="counted.bad.includes(k)"
+            v-model="fields.counts[k]" inputmode="numeric" :placeholder="ifEmpty(k)" :aria-invalid="counted.bad.includes(k)"
             :data-testid="`count-${k}`"
           />
         </label>

@@ -1,7 +1,9 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
 import { useSession } from '../session/store'
 import { cleanName } from '../input/text'
+import { ask } from '../ui/ask'
 import { useWindow } from '../ui/element'
 import { attempt } from '../ui/fault'
 import Icon from '../ui/Icon.vue'
@@ -14,10 +16,12 @@ import FieldNews from './FieldNews.vue'
 import { paperOf } from './paper'
 import ReportSheet from './ReportSheet.vue'
 import { useReports } from './store'
+import { severeExceedsInjured } from './typed'
 
 /** A report as it is printed. A draft is signed here, so that the signer sees what goes out. */
 const props = defineProps<{ report: Report; others?: Report[] }>()
 const emit = defineEmits<{ close: []; edit: [] }>()
+const { t } = useI18n()
 const reports = useReports()
 const session = useSession()
 const signer = ref(session.me?.unit.name ?? '')
@@ -26,6 +30,8 @@ const reviewedRevision = ref(props.report.revision)
 const signing = computed(() => props.report.state === 'draft' && reports.signs)
 const busy = ref(false)
 async function sign() {
+  const { counts = {} } = props.report.form
+  if (severeExceedsInjured(counts) && !await ask(t('reports.severe_exceeds', counts), t('reports.sign'), true)) return
   busy.value = true
   if (await attempt(() => post(`/reports/${props.report.id}/sign`, {
     revision: reviewedRevision.value, signer: cleanName(signer.value),

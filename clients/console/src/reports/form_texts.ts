@@ -6,6 +6,7 @@ export const zh: Words = {
   field: {
     title: '标题', kind: '事件类别', place: '事发地点', position: '经纬度', occurred: '事发时间', learned: '接报时间', source: '信息来源', text: '事件经过、影响范围',
     news: '最新情况（不必复述经过）', measures: '处置情况、到场领导', trend: '发展趋势', assessment: '总结评估', requests: '请求事项', contact: '现场负责人及电话', unknown: '不详',
+    still: '仍为',
   },
   kind: {
     '11A01': '洪水', '11B03': '暴雨', '11B01': '台风', '11B37': '地质灾害', QUAKE: '地震', WILD: '森林草原火灾', FIRE: '火灾', ROAD: '交通事故', MINE: '矿山事故',
@@ -27,7 +28,7 @@ export const en: Words = {
     title: 'Title', kind: 'Kind', place: 'Place', position: 'Coordinates', occurred: 'Happened',
     learned: 'Known since', source: 'Source',
     text: 'What happened', news: 'What is new', measures: 'Measures, leaders on site', trend: 'Outlook', assessment: 'Assessment', requests: 'Requests',
-    contact: 'Commander on site, telephone', unknown: 'unknown',
+    contact: 'Commander on site, telephone', unknown: 'unknown', still: 'still',
   },
   kind: {
     '11A01': 'Flood', '11B03': 'Rainstorm', '11B01': 'Typhoon', '11B37': 'Landslide', QUAKE: 'Earthquake', WILD: 'Wildfire', FIRE: 'Fire',

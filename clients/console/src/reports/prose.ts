@@ -1,5 +1,6 @@
 import type { Report } from '../wire/types'
 import { zh } from './form_texts'
+import { severeExceedsInjured } from './typed'
 import { toField } from '../ui/time'
 
 // The print-out goes to Chinese offices, so it is Chinese in every language of the console.
@@ -42,8 +43,9 @@ function opening(r: Report, kind: string): string {
 function figures(r: Report): string {
   const f = r.form
   // 其中 is "of whom". Houses are counted in 间 (rooms), all else in 人 (people).
+  const ofWhom = f.counts?.injured && !severeExceedsInjured(f.counts) ? '其中' : ''
   const counts = Object.keys(zh.count).filter((k) => f.counts?.[k] !== undefined)
-    .map((k) => `${k === 'severe' && f.counts?.injured ? '其中' : ''}${zh.count[k]}${f.counts![k]}${k === 'collapsed' ? '间' : '人'}`)
+    .map((k) => `${k === 'severe' ? ofWhom : ''}${zh.count[k]}${f.counts![k]}${k === 'collapsed' ? '间' : '人'}`)
   const supplies = Object.keys(zh.supply).filter((k) => f.supplies?.[k]).map((k) => zh.supply[k] + zh.supply_state[f.supplies![k]])
   const details = Object.entries(f.details ?? {}).map(([k, v]) => `${zh.detail[k] ?? k}：${v}`)
   // "As of <time>, <counts>", or without counts "casualties are being verified".

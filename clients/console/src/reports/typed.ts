@@ -2,9 +2,14 @@ import { compact, plain } from '../input/text'
 
 const MAX_COUNT = 2 ** 20 - 1
 
-/** Parses typed counts. An empty field means unknown, and is left out. `bad` lists the invalid fields. */
-export function countsOf(typed: Record<string, string>): { counts: Record<string, number>; bad: string[] } {
-  const out = { counts: {} as Record<string, number>, bad: [] as string[] }
+type Counts = Record<string, number>
+
+/**
+ * Parses typed counts. An empty field keeps its `earlier` figure, as every total does; without one it is unknown, and
+ * left out. `bad` lists the invalid fields.
+ */
+export function countsOf(typed: Record<string, string>, earlier: Counts = {}): { counts: Counts; bad: string[] } {
+  const out = { counts: { ...earlier }, bad: [] as string[] }
   for (const [key, text] of Object.entries(typed)) {
     // Drop a counting word (people, rooms) and thousands separators: "1,200人" becomes "1200".
     const number = compact(text).replace(/[人间名]$/, '').replace(/,(?=\d{3}(\D|$))/g, '')
@@ -13,6 +18,9 @@ export function countsOf(typed: Record<string, string>): { counts: Record<string
   }
   return out
 }
+
+/** Whether there are more seriously injured people than injured ones, who include them. */
+export const severeExceedsInjured = ({ severe = 0, injured = Infinity }: Counts = {}): boolean => severe > injured
 
 /** Reads times of the day such as "7:00、17：30" or "7点 17点" (点: o'clock). Undefined if any is invalid. */
 export function timesOf(text: string): string[] | undefined {

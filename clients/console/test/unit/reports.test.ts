@@ -72,6 +72,13 @@ describe('what people type', () => {
     expect(countsOf({ dead: '０', missing: ' ', moved: '1，200 人', injured: '十几', trapped: '-1', severe: '1,2' }))
       .toEqual({ counts: { dead: 0, moved: 1200 }, bad: ['injured', 'trapped', 'severe'] })
   })
+  it('keeps the earlier figure of an empty count, so that a follow-up and the final report agree', () => {
+    const first = report(1, { counts: { trapped: 6, dead: 1 } }, { incoming: false, state: 'signed' })
+    const { counts } = countsOf({ trapped: '', dead: '0' }, prefilled({ incident, reports: [first] }).counts)
+    const followUp = report(9, { counts }, { incoming: false, state: 'signed', stage: 'follow_up', number: 1 })
+    expect(counts).toEqual({ trapped: 6, dead: 0 })
+    expect(prefilled({ incident, reports: [first, followUp] }).counts).toEqual(counts)
+  })
   it('is a list of times of the day', () => {
     expect(['17：30、7点', '7:00 07:00', '24:00', ''].map(timesOf)).toEqual([['07:00', '17:30'], ['07:00'], undefined, undefined])
   })
@@ -82,6 +89,10 @@ describe('the print-out', () => {
   it('tells who reported what and when, and only the counts that are known', () => {
     const r = report(9, { learned: at(5), source: '岩坦镇', occurred: NOON, place: '山早村', counts: { missing: 9, dead: 0 }, measures: '已派队伍' })
     expect(text(r)).toBe('一、基本情况8月10日12时05分，接岩坦镇报告：8月10日12时00分许，山早村发生地质灾害。截至8月10日12时09分，死亡0人，失联9人。二、处置情况已派队伍。后续情况将及时续报。')
+  })
+  it('calls the seriously injured a part of the injured only if they can be', () => {
+    expect(text(report(0, { counts: { injured: 5, severe: 2 } }))).toContain('受伤5人，其中重伤2人')
+    expect(text(report(0, { counts: { injured: 2, severe: 5 } }))).toContain('受伤2人，重伤5人')
   })
   it('says that casualties are being checked when there is no count', () => { expect(text(report(0, {}))).toContain('正在核实') })
   it('numbers follow-ups in words', () => { expect([1, 10, 12, 20, 35].map(numeral)).toEqual(['一', '十', '十二', '二十', '三十五']) })
