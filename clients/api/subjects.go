@@ -29,6 +29,7 @@ func (s *Server) peopleSubjects() []declarer {
 		&unitRoutes{base: b, presence: d.Presence, people: rules.people, lines: s.lines, sameUnits: s.hub.sameUnits},
 		&userRoutes{base: b, secret: s.secret, sessions: d.Sessions, loginRules: cfg.Rules,
 			users: &account.Users{Record: b.record, Hasher: d.Hasher, Rules: cfg.Rules}},
+		&dependantRoutes{base: b},
 		&restraintRoutes{base: b, callers: s.callers, sessions: d.Sessions},
 		&lockRoutes{base: b, throttle: d.Throttle, loginRules: cfg.Rules},
 		&approvalRoutes{base: b, approvals: rules.approvals},

@@ -130,6 +130,16 @@ func (n *Names) Find(s state.Step) (found []fusion.Number, missing []string) {
 	return distinct(found), missing
 }
 
+// Uses reports whether a plan's steps name a group, position or unit, by whatever word.
+func (n *Names) Uses(p state.PlanContent, number fusion.Number) bool {
+	withRoles := *n
+	withRoles.roles = p.Roles
+	return slices.ContainsFunc(p.Steps, func(s state.Step) bool {
+		found, _ := withRoles.Find(s)
+		return s.Kind != state.CamerasStep && slices.Contains(found, number)
+	})
+}
+
 // Expand replaces the roles in a list by their entries.
 func Expand(roles []state.PlanRole, names []string) (out []string) {
 	for _, name := range names {

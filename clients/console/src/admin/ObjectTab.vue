@@ -19,6 +19,7 @@ import { del, get, put } from '../wire/http'
 import ShadowNote from '../calls/ShadowNote.vue' // warns if an emergency number hides an object's number
 import PhoneState from '../telephones/PhoneState.vue'
 import StrangePhones from '../telephones/StrangePhones.vue' // lists failed registrations of unknown telephones
+import { askToDelete } from './dependants'
 import type { Kind, Row } from './kinds'
 import { dialled } from './kinds' // gives the number under which an object is called
 import ObjectForm from './ObjectForm.vue'
@@ -133,7 +134,12 @@ function issueSheet(saved: Row, password?: string) {
   toast(t('sheets.made'), 'warn')
 }
 async function remove(r: Row) {
-  if (!(await ask(t('admin.confirm_delete', { what: String(r.name ?? keyOf(r)) }), t('ui.delete'), true))) return
+  const question = t('admin.confirm_delete', { what: String(r.name ?? keyOf(r)) })
+  // An extension has its unit's number, but the unit stays.
+  const isMeant = props.kind.id === 'extensions'
+    ? ask(question, t('ui.delete'), true)
+    : askToDelete(keyOf(r), question, t('ui.delete'))
+  if (!await isMeant) return
   if (await attempt(() => del(`/${props.kind.id}/${encodeURIComponent(String(keyOf(r)))}?revision=${r.revision ?? 0}`))) {
     table.value.delete(keyOf(r))
     editing.value = undefined

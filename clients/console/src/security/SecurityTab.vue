@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { onMounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { askToDelete } from '../admin/dependants'
 import { useRecord } from '../record/store'
 import TrackPolicyForm from '../tracks/TrackPolicyForm.vue'
-import { ask } from '../ui/ask'
 import { attempt } from '../ui/fault'
 import { stamp } from '../ui/time'
 import { toast } from '../ui/toast'
@@ -22,7 +22,7 @@ onMounted(load)
 
 async function erase() {
   const n = person.value
-  if (!n || !(await ask(t('security.erase_sure', { name: record.nameOf(n), n }), t('action.unit_erase'), true))) return
+  if (!n || !(await askToDelete(n, t('security.erase_sure', { name: record.nameOf(n), n }), t('action.unit_erase')))) return
   if (!(await attempt(() => del(`/people/${n}/data`)))) return
   person.value = undefined
   toast(t('security.erased'))

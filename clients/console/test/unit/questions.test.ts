@@ -1,0 +1,46 @@
+import { createPinia, setActivePinia } from 'pinia'
+import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { askToDelete } from '../../src/admin/dependants'
+import SheetDialog from '../../src/reports/SheetDialog.vue'
+import { useSession } from '../../src/session/store'
+import { question } from '../../src/ui/ask'
+import type { Me, Report } from '../../src/wire/types'
+import { at, show } from './page'
+
+const requests: string[] = []
+const items = [{ kind: 'roster', name: '县防办' }, { kind: 'deputy', name: '张三' }, { kind: 'deputy', name: '李四' }]
+
+beforeEach(() => {
+  requests.length = 0
+  setActivePinia(createPinia())
+  useSession().me = {
+    user: { name: 'li', roles: ['commander'] }, unit: { number: 10101, name: '李' }, rights: ['talk_anywhere'],
+  } as unknown as Me
+  vi.stubGlobal('fetch', (url: string) => {
+    requests.push(url)
+    return url.endsWith('/dependants') ? Promise.resolve(Response.json({ items })) : new Promise(() => undefined)
+  })
+})
+afterEach(() => { question.value?.answer(false); vi.unstubAllGlobals() })
+
+it('says what relies on a person before deleting them', async () => {
+  const answer = askToDelete(10102, '确定删除？', '删除')
+  await vi.waitUntil(() => question.value)
+  expect(requests.at(-1)).toMatch(/\/numbers\/10102\/dependants$/)
+  expect(question.value?.text).toBe('确定删除？\n值班表中还排有此人的班，需另排他人：县防办\n这些人将没有替补：张三、李四')
+  question.value?.answer(false)
+  expect(await answer).toBe(false)
+})
+
+it('questions more seriously injured than injured people before signing', async () => {
+  const report = {
+    id: 'r', incident: 'x', stage: 'first', state: 'draft', office: '县', by: 'li', at: 1, revision: 1,
+    form: { kind: 'OTHER', title: '滑坡', counts: { injured: 2, severe: 5 } },
+  } as Report
+  const hide = show(SheetDialog, { report })
+  at('report-sign').click()
+  await vi.waitUntil(() => question.value)
+  expect(question.value?.text).toContain('重伤 5 人多于受伤 2 人')
+  expect(requests.filter((url) => url.endsWith('/sign'))).toEqual([])
+  hide()
+})
