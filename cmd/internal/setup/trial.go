@@ -29,7 +29,7 @@ func endTrial(ctx context.Context, d *datadir.Dir, hasher *identity.Hasher, site
 		if len(u.Roles)-len(others) > 1 {
 			u.Roles = others
 			demoted = append(demoted, u)
-		} else if !u.Disabled {
+		} else if unit, _ := state.Find(d.Record, (*state.View).Unit, u.Unit); !u.Disabled && !unit.Revoked {
 			held = append(held, u.Roles...)
 		}
 	}
