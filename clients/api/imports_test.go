@@ -145,8 +145,18 @@ func TestPasswordsAreToldOnce(t *testing.T) {
 	}
 }
 
+// appointOtherAdministrators lets dave give up the roles of system and audit administrator, which the site needs.
+func appointOtherAdministrators(h *apitest.House) {
+	for name, role := range map[string]fusion.Role{"bob": fusion.SystemAdmin, "carol": fusion.AuditAdmin} {
+		u, _ := state.Find(h.Record, (*state.View).User, name)
+		u.Roles = []fusion.Role{role}
+		h.Do(command.UserSet, state.UserChange{User: u})
+	}
+}
+
 func TestAnImportHasTheRightsOfTheMomentWhenItBegins(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
+	appointOtherAdministrators(h)
 	dave := login(t, h, "dave")
 	list := must[wire.Import](t)(dave.BeginImport(t.Context(), "a.csv", strings.NewReader(accountsCSV(3))))
 	awaitImport(t, dave, list.ID, "reading")
@@ -242,6 +252,7 @@ func TestListsThatAreImportedAtOnceKeepTheirPeopleApart(t *testing.T) {
 // record refuses the last.
 func TestAPartialFailureIsToldRowByRow(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
+	appointOtherAdministrators(h)
 	dave := login(t, h, "dave")
 	runImport := func(file string) wire.Import {
 		t.Helper()
@@ -283,6 +294,7 @@ func TestAnImportWaitsForAQuorum(t *testing.T) {
 // TestAnImportEndsWithTheRightsOfItsUser imports a list that takes away the importing user's own rights.
 func TestAnImportEndsWithTheRightsOfItsUser(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
+	appointOtherAdministrators(h)
 	dave := login(t, h, "dave")
 	for _, u := range must[[]state.User](t)(dave.Users(t.Context())) {
 		if u.Name == "alice" {

@@ -247,6 +247,7 @@ export type ArrivalReason =
     | 'lifts_nothing'
     | 'released'
     | 'dismissed'
+    | 'narrowed'
 
 /** state.ArrivalState */
 export type ArrivalState = 'folded' | 'shown' | 'held' | 'closed'
@@ -803,6 +804,24 @@ export type DeliveryReason =
 
 /** delivery.State */
 export type DeliveryState = 'unreachable' | 'waiting' | 'sent' | 'delivered' | 'confirmed'
+
+/** wire.Dependant */
+export interface Dependant {
+  kind: DependantKind
+  name: string
+}
+
+/** wire.DependantKind */
+export type DependantKind =
+    | 'roster'
+    | 'deputy'
+    | 'superior'
+    | 'plan'
+    | 'run'
+    | 'steps'
+    | 'seat'
+    | 'calls'
+    | 'key'
 
 /** state.Described */
 export interface Described {
