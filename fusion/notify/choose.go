@@ -25,7 +25,8 @@ type resident struct {
 	bareAccount   bool      // see isBareAccount
 	guest         bool      // a partner's unit
 
-	siteDivision warning.Division // empty if the site has none
+	siteDivision    warning.Division // empty if the site has none
+	countysDivision warning.Division // in the county's address book, if that has them
 }
 
 // maxFixAge is how long a fix counts as proof that somebody is outside an area.
@@ -47,9 +48,9 @@ func residentsAndGuests(v *state.View) ([]resident, error) {
 	if err := cmp.Or(err1, err2, err3, err4, err5); err != nil {
 		return nil, err
 	}
-	countysNames := make(map[fusion.Number]string, len(links))
+	atCounty := make(map[fusion.Number]state.BookEntry, len(links))
 	for _, l := range links {
-		countysNames[v.CurrentNumber(l.Unit)] = l.Given.Name
+		atCounty[v.CurrentNumber(l.Unit)] = l.Given
 	}
 	var list []resident
 	own := state.DivisionOf(place.Code)
@@ -58,7 +59,8 @@ func residentsAndGuests(v *state.View) ([]resident, error) {
 		if u.Revoked || (u.Kind == state.GatewayUnit && !u.IsPartners()) || !ours {
 			return
 		}
-		r := resident{name: u.Label(), org: u.Org, guest: u.IsPartners(), countysName: countysNames[u.Number]}
+		r := resident{name: u.Label(), org: u.Org, guest: u.IsPartners()}
+		r.countysName, r.countysDivision = atCounty[u.Number].Name, atCounty[u.Number].Contact.Division
 		r.Contact = byUnit(contacts, u.Number, func(c state.Contact) fusion.Number { return c.Unit })
 		r.fix = byUnit(fixes, u.Number, func(f state.Fix) fusion.Number { return f.Unit })
 		r.Unit, r.unplaced, r.siteDivision = u.Number, r.Division == "", own
@@ -81,7 +83,7 @@ func byUnit[T any](list []T, unit fusion.Number, unitOf func(T) fusion.Number) (
 // isMisplaced reports whether a person's code lies outside their site. It may be mistyped, so they may be anywhere in
 // the site. That isn't so for somebody whom the county has moved to another township: the county warns them there.
 func (r resident) isMisplaced() bool {
-	movedByCounty := r.countysName != "" && r.siteDivision.At(warning.County).Contains(r.Division)
+	movedByCounty := r.countysDivision == r.Division && r.siteDivision.At(warning.County).Contains(r.Division)
 	return r.siteDivision != "" && r.Division != "" && !r.siteDivision.Contains(r.Division) && !movedByCounty
 }
 
