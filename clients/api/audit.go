@@ -93,7 +93,7 @@ func auditPage(entries []state.Audit, next uint64) page[state.Audit] {
 	return out
 }
 
-// userNames maps log-in names to the names of the users' units.
+// userNames maps log-in names to all names that the users' units have had, each on a line.
 func userNames(v *state.View) (map[string]string, error) {
 	users, err := v.Users()
 	if err != nil {
@@ -105,7 +105,14 @@ func userNames(v *state.View) (map[string]string, error) {
 		if err != nil && fusion.FaultOf(err) != fusion.NotFound {
 			return nil, err
 		}
+		past, err := v.PastNamesOf(u.Unit)
+		if err != nil {
+			return nil, err
+		}
 		names[u.Name] = unit.Label()
+		for _, x := range past.Names {
+			names[u.Name] += "\n" + x.Name
+		}
 	}
 	return names, nil
 }

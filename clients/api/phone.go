@@ -88,7 +88,9 @@ func (s *phoneRoutes) subject() subject {
 				limit:   1 << 10,
 				summary: "Enter the mobile number that rings. Only members of a team do this themselves."},
 			{pattern: "DELETE /phones/{id}", handler: withID(asRequest1(s, noReply2(s.phones.Revoke))),
-				summary: "Revoke a phone. Its sessions end at once."},
+				summary: "Revoke a phone. Its sessions end at once. Its owner stays, and can enrol another one."},
+			{pattern: "DELETE /phones/owners/{id}", handler: withID(asRequest1(s, noReply2(s.phones.RevokeOwner))),
+				summary: "Revoke the member of a team who owns this phone: their phones end, and they leave all groups."},
 			{pattern: "GET /phones/invitations", handler: answer(s.listPhoneInvitations),
 				summary: "Invitations, the newest first, and some that have ended. Those that can be used have their " +
 					"code."},

@@ -192,7 +192,7 @@ func (f *eventFeed) next(h *hub, vis *visibility, until uint64) (frames [][]byte
 			f.urgent = f.urgent || (goesOut && silentphone.Urgent(e.Event) && e.At > millisAgo(h, urgentAge))
 		}
 		if len(senders) > 0 {
-			names, err = encodeFrame(unitsFrame{T: "units", Units: knownUnits(v, senders)})
+			names, err = encodeFrame(unitsFrameOf(v, nil, senders))
 		}
 		return err
 	})

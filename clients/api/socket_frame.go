@@ -145,9 +145,10 @@ type (
 		Source fusion.ID `json:"source"`
 	}
 	unitsFrame struct {
-		T     string       `json:"t"`
-		Re    *int64       `json:"re,omitempty"`
-		Units []state.Unit `json:"units"`
+		T         string            `json:"t"`
+		Re        *int64            `json:"re,omitempty"`
+		Units     []state.Unit      `json:"units"`
+		PastNames []state.PastNames `json:"past_names,omitempty"`
 	}
 	waitFrame struct {
 		T  string `json:"t"`

@@ -33,9 +33,19 @@ func (c *conn) listUnits(_ context.Context, f clientFrame) error {
 			open, _ := alerts() // a caller may have left the group since
 			return slices.ContainsFunc(open, func(a state.Alert) bool { return a.Unit == n && vis.SeesAlert(a) })
 		})
-		c.send(unitsFrame{T: "units", Re: f.ID, Units: knownUnits(v, allowed)})
+		c.send(unitsFrameOf(v, f.ID, allowed))
 		return nil
 	})
+}
+
+func unitsFrameOf(v *state.View, re *int64, numbers []fusion.Number) unitsFrame {
+	f := unitsFrame{T: "units", Re: re, Units: knownUnits(v, numbers)}
+	for _, u := range f.Units {
+		if past, _ := v.PastNamesOf(u.Number); len(past.Names) > 0 {
+			f.PastNames = append(f.PastNames, past)
+		}
+	}
+	return f
 }
 
 func knownUnits(v *state.View, numbers []fusion.Number) []state.Unit {

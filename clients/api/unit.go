@@ -57,6 +57,8 @@ func (s *unitRoutes) subject() subject {
 				limit:   1 << 10,
 				summary: "Make one person of two entries. It needs `patch` if `from` came with a team's code, " +
 					"`admin_objects` if it has no log-in, and otherwise, or for people with rights, `admin_users`."},
+			{pattern: "GET /past-names", handler: listOf(s, (*state.View).AllPastNames, listsPastNames, nil),
+				summary: "The earlier names of renamed units, with their times. Show a record with the name of its time."},
 			{pattern: "GET /presence", handler: answer(s.listPresence), query: "group limit cursor", canWait: true,
 				summary: "For all units, or for a `group`'s members: who is online and by what, and when the others " +
 					"were last seen."},
@@ -65,9 +67,15 @@ func (s *unitRoutes) subject() subject {
 		},
 		events: eventRules{
 			"unit": seenIfFound(seesUnit),
+			"past_names": seenIfFound(func(vis *visibility, v *state.View, p state.PastNames) (bool, error) {
+				return seesUnit(vis, v, state.Unit{Number: p.Unit})
+			}),
 		},
 	}
 }
+
+// listsPastNames leaves out self-named callers, who may know only some units. They get those on the WebSocket.
+func listsPastNames(vis *visibility, _ state.PastNames) bool { return !vis.Unit.SelfNamed }
 
 func (s *unitRoutes) listUnits(r *http.Request) (page[state.Unit], error) {
 	if r.URL.Query().Get("q") != "" {

@@ -120,7 +120,7 @@ func GatherSound(v *state.View, set *journal.ExportSet, talker fusion.Number) (e
 
 // sheetOf gives the names of units, groups and users for the tables of an export.
 func sheetOf(v *state.View) (*journal.Sheet, error) {
-	names, people := make(map[fusion.Number]string), make(map[string]string)
+	names, userUnit := make(map[fusion.Number]string), make(map[string]fusion.Number)
 	ended, endedErr := v.FormerNames()
 	for _, g := range ended {
 		names[g.Number] = g.Name
@@ -135,11 +135,17 @@ func sheetOf(v *state.View) (*journal.Sheet, error) {
 	}
 	users, usersErr := v.Users()
 	for _, u := range users {
-		people[u.Name] = names[u.Unit]
+		userUnit[u.Name] = u.Unit
+	}
+	past := make(map[fusion.Number]state.PastNames)
+	renamed, pastErr := v.AllPastNames()
+	for _, p := range renamed {
+		past[p.Unit] = p
 	}
 	return &journal.Sheet{
 		Zone:   fusion.Beijing(),
 		Name:   func(n fusion.Number) string { return cmp.Or(names[n], n.String()) },
-		Person: func(user string) string { return cmp.Or(people[user], user) },
-	}, cmp.Or(err, endedErr, groupsErr, usersErr)
+		Person: func(user string) string { return cmp.Or(names[userUnit[user]], user) },
+		Past:   past, UserUnit: userUnit,
+	}, cmp.Or(err, endedErr, groupsErr, usersErr, pastErr)
 }

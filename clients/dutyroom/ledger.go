@@ -86,6 +86,7 @@ type ledgerReader struct {
 	actor   *dispatch.Actor
 	links   []wire.SiteState
 	common  evidence.Facts // the facts that all notices share
+	names   *journal.Sheet
 }
 
 func (ls *Ledgers) readerFor(by *dispatch.Actor, chosen evidence.Selection) (ledgerReader, error) {
@@ -94,14 +95,14 @@ func (ls *Ledgers) readerFor(by *dispatch.Actor, chosen evidence.Selection) (led
 		site, siteErr := v.Site()
 		names, namesErr := sheetOf(v)
 		divisions, err := notify.Divisions(v)
-		f := evidence.Facts{Site: site, Selection: chosen, By: by.User.Name, Name: names.Name, UserName: names.Person,
+		f := evidence.Facts{Site: site, Selection: chosen, By: names.Person(by.User.Name),
 			Places: map[warning.Division]string{}}
 		for _, d := range divisions {
 			if f.Places[d.Code] = d.Name; d.Own && d.Name == "" {
 				f.Places[d.Code] = "本级"
 			}
 		}
-		return ledgerReader{ls, by, links, f}, cmp.Or(linksErr, siteErr, namesErr, err)
+		return ledgerReader{ls, by, links, f, names}, cmp.Or(linksErr, siteErr, namesErr, err)
 	})
 }
 
@@ -124,6 +125,8 @@ func (x ledgerReader) read(id fusion.ID) (evidence.CallLedger, error) {
 		if err != nil {
 			return err
 		}
+		f.Name = func(unit fusion.Number) string { return x.names.NameAt(unit, n.At) }
+		f.UserName = func(user string) string { return x.names.PersonAt(user, n.At) }
 		f.Notice, f.Tally, f.Sites, f.Outlets, f.Foreign = n.Notice, n.Tally, n.Sites, n.Outlets, n.Foreign
 		silent, err := x.ledgers.Notices.SilentSites(v, n.Notice, x.links)
 		for _, site := range silent {

@@ -7,6 +7,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -96,6 +97,10 @@ func (e *Enrolments) identifyMember(x *state.PhoneEnrolling, phone fusion.ID, q 
 		return fusion.E(fusion.BadRequest, "name_missing", "say your name: the others in the group see it")
 	}
 	found, err := e.Book.Find(q)
+	if err != nil {
+		return err
+	}
+	returning, err := e.returningMember(x.Name, found.Mobile)
 	switch {
 	case err != nil:
 		return err
@@ -106,6 +111,10 @@ func (e *Enrolments) identifyMember(x *state.PhoneEnrolling, phone fusion.ID, q 
 		return e.Texts.checkProof(phone, x.Person, q.Proof)
 	case q.Claim: // the mobile stays with the person in the book, or a warning would ring it twice
 		x.Claim = found.Person.Number
+	case returning.Unit != 0: // anybody can type a name, so a dispatcher decides who gets that person's messages
+		if x.Claim = returning.Unit; !slices.Contains(returning.Mobiles, found.Mobile) {
+			x.Mobile = found.Mobile
+		}
 	case found.nameInUse:
 		return fusion.E(fusion.Conflict, "name_in_use",
 			"this name is in use: give the mobile that the address book has, or add your village to the name")
@@ -115,4 +124,21 @@ func (e *Enrolments) identifyMember(x *state.PhoneEnrolling, phone fusion.ID, q 
 	x.SelfNamed = true
 	x.Numbers, err = e.numbers.next(e)
 	return err
+}
+
+// returningMember finds a team's member of this name whose phone was revoked. The mobile tells namesakes apart.
+func (e *Enrolments) returningMember(name, mobile string) (state.Contact, error) {
+	return state.Look(e.Record, func(v *state.View) (best state.Contact, _ error) {
+		awaiting, err := v.AwaitingPhones(state.MillisOf(e.Now()))
+		for _, u := range awaiting {
+			if nameKey(u.Name) != nameKey(name) {
+				continue
+			}
+			contact, contactErr := v.Contact(u.Number)
+			if err = cmp.Or(err, contactErr); best.Unit == 0 || slices.Contains(contact.Mobiles, mobile) {
+				best = state.Contact{Unit: u.Number, Mobiles: contact.Mobiles}
+			}
+		}
+		return best, err
+	})
 }

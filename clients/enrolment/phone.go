@@ -84,8 +84,20 @@ func ManagesPhone(by *dispatch.Actor, p state.EnrolledPhone) bool {
 	return by.May(identity.AdminUsers) || p.User == by.User.Name || ((p.Team || p.Personal) && by.May(identity.Patch))
 }
 
-// Revoke ends a phone's enrolment, and its sessions at every node.
+// Revoke ends a phone's enrolment, and its sessions at every node. Its owner stays.
 func (ps *Phones) Revoke(ctx context.Context, by *dispatch.Actor, request, id fusion.ID) error {
+	return ps.revoke(ctx, by, request, id, command.PhoneRevoke)
+}
+
+// RevokeOwner revokes the member of a team who owns a phone.
+func (ps *Phones) RevokeOwner(ctx context.Context, by *dispatch.Actor, request, id fusion.ID) error {
+	if !state.Upgraded(ps.Record) { // by the rules of release 0.4, they go with the phone
+		return ps.Revoke(ctx, by, request, id)
+	}
+	return ps.revoke(ctx, by, request, id, command.OwnerRevoke)
+}
+
+func (ps *Phones) revoke(ctx context.Context, by *dispatch.Actor, request, id fusion.ID, t command.Type) error {
 	p, err := state.Look(ps.Record, func(v *state.View) (state.EnrolledPhone, error) { return v.EnrolledPhone(id) })
 	if err != nil {
 		return err
@@ -93,7 +105,7 @@ func (ps *Phones) Revoke(ctx context.Context, by *dispatch.Actor, request, id fu
 	if !ManagesPhone(by, p) {
 		return dispatch.Lacks(identity.AdminUsers)
 	}
-	if err := ps.Commit.Propose(ctx, by, request, command.PhoneRevoke, state.IDKey{ID: id}); err != nil {
+	if err := ps.Commit.Propose(ctx, by, request, t, state.IDKey{ID: id}); err != nil {
 		return err
 	}
 	ps.Sessions.EndPhone(id, "revoked")

@@ -43,7 +43,12 @@ func (c *Client) Phones(ctx context.Context) ([]state.EnrolledPhone, error) {
 	return list[state.EnrolledPhone](ctx, c, "/phones", nil, noLimit)
 }
 
-// RevokePhone ends a phone's enrolment and its sessions.
+// RevokePhoneOwner revokes the member of a team who owns a phone, with all their phones.
+func (c *Client) RevokePhoneOwner(ctx context.Context, phone fusion.ID) error {
+	return c.delete(ctx, "/phones/owners/"+phone.String())
+}
+
+// RevokePhone ends a phone's enrolment and its sessions. Its owner stays.
 func (c *Client) RevokePhone(ctx context.Context, id fusion.ID) error {
 	return c.delete(ctx, "/phones/"+id.String())
 }

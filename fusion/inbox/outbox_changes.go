@@ -72,7 +72,7 @@ func concernedBy(e state.Event) (numbers []fusion.Number, known bool) {
 	}
 	switch e.Type {
 	case "alert", "burst", "call", "carriage", "entry", "fix", "incident_item", "matter", "node", "notice", "notice_outlet",
-		"notice_progress", "own_notice", "person_status", "report":
+		"notice_progress", "own_notice", "past_names", "person_status", "report":
 		return nil, true
 	}
 	return nil, false

@@ -70,7 +70,7 @@ func (s *Sheet) meansOf(p state.Proof) string {
 	case state.ByRadio:
 		return "对讲"
 	case state.ByOperator:
-		return s.Person(p.Via) + "口头核实"
+		return s.PersonAt(p.Via, p.At) + "口头核实"
 	}
 	return string(p.Means)
 }

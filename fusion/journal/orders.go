@@ -36,7 +36,7 @@ func (s *Sheet) orderRows(r state.RollCall, receipts []state.Receipt, thisSite f
 		result, how, when := "未确认", "", "" // not confirmed
 		name, number := e.Name, ""
 		if name == "" {
-			name, number = s.Name(e.Unit), e.Unit.String()
+			name, number = s.NameAt(e.Unit, r.Start), e.Unit.String()
 		}
 		var notes []string
 		if i >= state.MaxOrdered {
@@ -45,12 +45,12 @@ func (s *Sheet) orderRows(r state.RollCall, receipts []state.Receipt, thisSite f
 			notes = append(notes, note)
 		}
 		if e.State == state.RollAnswered {
-			result, how, when = "已确认", s.confirmedBy(e.How), s.dateTime(e.At)
+			result, how, when = "已确认", s.confirmedBy(e.How, e.At), s.dateTime(e.At)
 		} else if signed := signedAt[e.Unit]; signed != 0 {
 			notes = append(notes, "结束后签收 "+s.dateTime(signed)) // signed for after the order ended
 		}
-		rows = append(rows, []string{s.dateTime(r.Start), state.MarkedText(r.Exercise, r.Order), s.Person(r.By),
-			strings.Join(groups, "、"), name, result, how, when, strings.Join(notes, "，"), number})
+		rows = append(rows, []string{s.dateTime(r.Start), state.MarkedText(r.Exercise, r.Order),
+			s.PersonAt(r.By, r.Start), strings.Join(groups, "、"), name, result, how, when, strings.Join(notes, "，"), number})
 	}
 	return rows
 }
@@ -85,9 +85,9 @@ func signatures(receipts []state.Receipt, message fusion.ID) map[fusion.Number]s
 }
 
 // confirmedBy describes how somebody confirmed, in the words of the duty log.
-func (s *Sheet) confirmedBy(how string) string {
+func (s *Sheet) confirmedBy(how string, at state.Millis) string {
 	if user, spoken := strings.CutPrefix(how, state.RollByWord); spoken {
-		return s.Person(user) + "口头核实" // verified by word of mouth
+		return s.PersonAt(user, at) + "口头核实" // verified by word of mouth
 	}
 	if how == "message" {
 		return "签收" // signed for the message

@@ -13,12 +13,18 @@ import (
 
 func TestAnExportNamesEverybodyWhoWasOrderedToEvacuate(t *testing.T) {
 	const given = 1_800_000_000_000 // 2027-01-15 16:00:00 in Beijing
-	units := map[fusion.Number]string{10001: "堤防组", 10101: "王芳", 10102: "=张伟", 10103: "李强"}
-	users := map[string]string{"dora": "李娜"}
+	units := map[fusion.Number]string{10001: "堤防组", 10101: "王小芳", 10102: "=张伟", 10103: "李强"}
+	users := map[string]string{"dora": "李小娜"}
 	names := &Sheet{
 		Name:   func(n fusion.Number) string { return units[n] },
 		Person: func(user string) string { return users[user] },
 		Zone:   time.FixedZone("", 8*3600),
+
+		UserUnit: map[string]fusion.Number{"dora": 10104},
+		Past: map[fusion.Number]state.PastNames{ // both were renamed after the order
+			10101: {Names: []state.PastName{{Name: "王芳", Until: given + 7_200_000}}},
+			10104: {Names: []state.PastName{{Name: "李娜", Until: given + 7_200_000}}},
+		},
 	}
 	order := state.RollCall{Group: 10001, By: "dora", Start: given, Order: "全体撤离", Message: fusion.ID{7}, Called: []state.RollEntry{
 		{Unit: 10101, State: state.RollAnswered, At: given + 5000, How: "key"},

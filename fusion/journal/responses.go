@@ -28,7 +28,7 @@ func (e *exporter) exportResponses(set ExportSet) error {
 				decision = "结束"
 			}
 			rows = append(rows, []string{set.Names.dateTime(c.At), state.MarkedText(run.Exercise, run.Name), decision,
-				levels[c.Level], set.Names.Person(c.By), c.Note})
+				levels[c.Level], set.Names.PersonAt(c.By, c.At), c.Note})
 		}
 	}
 	return e.add("应急响应.csv", time.UnixMilli(int64(set.At)), compressed, func(w io.Writer) error {

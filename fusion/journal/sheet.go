@@ -25,6 +25,19 @@ type Sheet struct {
 	Name   func(fusion.Number) string
 	Person func(user string) string // the name of a user's unit
 	Zone   *time.Location
+
+	Past     map[fusion.Number]state.PastNames // of renamed units
+	UserUnit map[string]fusion.Number
+}
+
+// NameAt returns the name that a number had at a moment.
+func (s *Sheet) NameAt(n fusion.Number, at state.Millis) string {
+	return cmp.Or(s.Past[n].At(at), s.Name(n))
+}
+
+// PersonAt returns the name that a user's unit had at a moment.
+func (s *Sheet) PersonAt(user string, at state.Millis) string {
+	return cmp.Or(s.Past[s.UserUnit[user]].At(at), s.Person(user))
 }
 
 // sheetHead is the head of the table of recordings: start (Beijing time), talker, groups, length in seconds,
@@ -62,7 +75,7 @@ func (s *Sheet) row(number int, b state.Burst) (row []string, file string) {
 	at := time.UnixMilli(int64(b.Start)).In(s.Zone)
 	talker := b.Name
 	if talker == "" {
-		talker = s.Name(b.Talker)
+		talker = s.NameAt(b.Talker, b.Start)
 	}
 	groups := make([]string, 0, len(b.Groups))
 	for _, g := range b.Groups {

@@ -21,7 +21,7 @@ const ErasedName = "匿名" // "anonymous"
 // enrolled smartphone counts only after that phone was deleted.
 func (s StoredEvent) Describes(r kv.Source, k kv.Key, n fusion.Number) bool {
 	switch s.Type {
-	case "unit", "contact", "fix", "person_status", "extension":
+	case "unit", "contact", "fix", "person_status", "extension", "past_names":
 		return s.Data != nil && s.Key == n.String()
 	case "phone":
 		var p EnrolledPhone

@@ -21,7 +21,7 @@ type EnrolledPhone struct {
 	Name       string        `json:"name"`       // the phone's name
 	User       string        `json:"user"`       // the user that it logs in as
 	Unit       fusion.Number `json:"unit"`       // that user's unit
-	// Team says that user and unit were made for this phone. They end with it.
+	// Team says that its owner came with a team's code. Such a person leaves the site when the phone's time is over.
 	Team      bool   `json:"team,omitempty"`
 	At        Millis `json:"at"`                   // when it enrolled
 	Ends      Millis `json:"ends,omitempty"`       // 0: when it is revoked
@@ -32,6 +32,8 @@ type EnrolledPhone struct {
 	// A self-named person may wait for a dispatcher: to be taken for somebody in the book, or to be let into groups.
 	Claim fusion.Number `json:"claim,omitempty"`
 	Waits bool          `json:"waits,omitempty"` // it waits for a dispatcher to let it in
+
+	OwnerStays bool `json:"owner_stays,omitempty"` // a team's phone was revoked, and its owner is still at the site
 }
 
 // PhoneEnrolling enrols the phone that shows an invitation's code. The command's ID becomes the phone's.
@@ -74,6 +76,37 @@ func PhonesOf(r kv.Source, user string) []EnrolledPhone {
 		out = append(out, p)
 	}
 	return out
+}
+
+// LostPhone returns the revoked phone of a team's member who has no other, or false.
+func LostPhone(r kv.Source, unit fusion.Number, now Millis) (lost EnrolledPhone, found bool) {
+	for _, u := range UsersOfUnit(r, unit) {
+		for _, p := range PhonesOf(r, u.Name) {
+			if p.Ended(now) == 0 {
+				return lost, false
+			}
+			if p.OwnerStays {
+				lost, found = p, true
+			}
+		}
+	}
+	return lost, found
+}
+
+// AwaitingPhones lists the members of teams whose only phone was revoked.
+func (v *View) AwaitingPhones(now Millis) ([]Unit, error) {
+	return kv.Ask(v.r, func(r kv.Source) (list []Unit) {
+		for _, p := range kv.List[EnrolledPhone](r, table.Phone.Named(table.PhoneTag)) {
+			if !p.OwnerStays {
+				continue
+			}
+			u, there := kv.Get[Unit](r, table.Unit.Of(p.Unit))
+			if lost, found := LostPhone(r, p.Unit, now); found && lost.ID == p.ID && there && !u.Revoked {
+				list = append(list, u)
+			}
+		}
+		return list
+	})
 }
 
 // EnrolledPhones lists the phones, also some that have ended, by ID.

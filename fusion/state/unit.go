@@ -129,6 +129,9 @@ func (v *View) withCurrentNumbers(x Contact) Contact {
 
 const selfNamedMark = "（自报）" // "(self-named)"
 
+// PlainName returns the name without the mark, which another site's unit has inside its name.
+func (u Unit) PlainName() string { return strings.TrimSuffix(u.Name, selfNamedMark) }
+
 // Label returns the name that others are shown. Other sites know a unit only by this.
 func (u Unit) Label() string {
 	if !u.SelfNamed {

@@ -55,9 +55,9 @@ func (p *reading) alerts() error {
 func (p *reading) alertItem(a state.Alert) Item {
 	id := a.ID.String()
 	x := Item{Key: id, Of: id, Site: a.Unit.Site(), Kind: Alert, What: raised, Known: cmp.Or(a.Came, a.Raised),
-		Unit: a.Unit, Who: p.nameOf(a.Unit), Text: a.Text, Place: placeOf(a.Lat, a.Lon), Exercise: a.Exercise,
-		Urgent: true}
-	if _, x.Groups = p.recipients(a.Group); a.OfZone() {
+		Unit: a.Unit, Who: p.nameAt(a.Unit, a.Raised), Text: a.Text, Place: placeOf(a.Lat, a.Lon),
+		Exercise: a.Exercise, Urgent: true}
+	if _, x.Groups = p.recipients(a.Raised, a.Group); a.OfZone() {
 		x.What, x.Who = raisedByZone, "危险区" // "danger zone"; its text names the people
 	} else if a.Carries != "" {
 		x.What, x.Who = carried, p.siteName(x.Site)
@@ -169,8 +169,8 @@ func (p *reading) addAlertStep(alert Item, what string, at Millis, by, text stri
 	}
 	site := siteOfUser(by)
 	x := Item{Key: alert.Key + " " + what, Of: alert.Of, Site: site, Kind: Alert, What: what,
-		At: p.answeredAt(site, at, alert.began()), Who: p.person(by), To: []string{alert.Who}, Groups: alert.Groups,
-		Text: text, Place: alert.Place, Exercise: alert.Exercise}
+		At: p.answeredAt(site, at, alert.began()), Who: p.person(by, at), To: []string{alert.Who},
+		Groups: alert.Groups, Text: text, Place: alert.Place, Exercise: alert.Exercise}
 	if x.At < p.Reader.from && x.At < alert.At { // it came with an alert that is listed at its arrival
 		x.At, x.Written = alert.At, x.At
 	}

@@ -20,7 +20,8 @@ func (p *reading) conferences() error {
 		}
 		id := c.ID.String()
 		x := Item{Key: id, Of: id, Site: c.Opener.Site(), Kind: Call, What: "conference", At: c.Start, Until: c.End,
-			Known: c.Start, Unit: c.Opener, Who: p.nameOf(c.Opener), Groups: []string{p.nameOf(c.Group)}, Text: c.Name}
+			Known: c.Start, Unit: c.Opener, Who: p.nameAt(c.Opener, c.Start), Groups: []string{p.nameOf(c.Group)},
+			Text: c.Name}
 		x.At = p.corrected(x.Site, c.Start)
 		p.addOwn(x)
 		if c.End == 0 || c.End+lookAround >= p.from {
@@ -39,7 +40,7 @@ func (p *reading) conferences() error {
 func (p *reading) addMinute(opening Item, m state.Minute) {
 	site := siteOfUser(m.By)
 	x := Item{Key: m.ID.String(), Of: opening.Of, Site: site, Kind: Call, What: m.Kind,
-		At: p.answeredAt(site, m.At, opening.At), Who: p.person(m.By), Groups: opening.Groups, Text: m.Text}
+		At: p.answeredAt(site, m.At, opening.At), Who: p.person(m.By, m.At), Groups: opening.Groups, Text: m.Text}
 	switch act := state.Act(m.Kind); {
 	case act == state.ActAway:
 		x.Who, x.To, x.Urgent = p.self.Name, []string{p.siteName(siteOfUser("@" + m.Who))}, m.On
@@ -48,7 +49,7 @@ func (p *reading) addMinute(opening Item, m state.Minute) {
 		}
 	case act == state.ActRemove && m.On:
 		unit, _ := fusion.ParseNumber(m.Who, p.self.Number) // a caller without a unit has only a name
-		x.To = []string{cmp.Or(p.nameOf(unit), strings.TrimPrefix(m.Who, "~"))}
+		x.To = []string{cmp.Or(p.nameAt(unit, m.At), strings.TrimPrefix(m.Who, "~"))}
 	case m.Text == "":
 		return
 	}

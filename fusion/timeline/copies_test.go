@@ -1,7 +1,9 @@
 package timeline_test
 
 import (
+	"encoding/json"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -24,8 +26,8 @@ func (p *province) expire(s *virtual.Site, x state.ExpireChange) {
 }
 
 // gatheredTownship returns the city's review with the township's one message, and the hash of its part.
-func gatheredTownship(t *testing.T) (r review, part string) {
-	p := newProvince(t)
+func gatheredTownship(t *testing.T, version uint32) (r review, part string) {
+	p := newProvinceAt(t, version)
 	p.write(warden, patrol, "水位上涨")
 	r = p.review(p.city)
 	r.gather(2, 3)
@@ -34,7 +36,7 @@ func gatheredTownship(t *testing.T) (r review, part string) {
 }
 
 func TestRetentionDropsACopyButNotInItsFirstWeek(t *testing.T) {
-	r, part := gatheredTownship(t)
+	r, part := gatheredTownship(t, state.ClusterVersion)
 	r.expire(r.city, state.ExpireChange{Now: r.now() + 8*day, Messages: r.began - 1})
 	r.expire(r.city, state.ExpireChange{Now: r.now() + 6*day, Messages: r.now()})
 	r.wantShare(3, "complete")
@@ -50,8 +52,56 @@ func TestRetentionDropsACopyButNotInItsFirstWeek(t *testing.T) {
 	r.wantShare(3, "dropped", "copy_expired")
 }
 
-func TestAnErasureBelowDropsThatSitesCopiesAbove(t *testing.T) {
-	r, part := gatheredTownship(t)
+func TestAnErasureBelowHidesOnlyThatPersonAbove(t *testing.T) {
+	p := newProvince(t)
+	p.write(warden, patrol, "水位上涨")
+	p.run(time.Second)
+	p.rename(warden, "老网格员")
+	p.run(time.Second)
+	p.write(villager, warden, "收到")
+	p.township.Do(command.FixSet, state.Fix{Unit: warden, Lat: 28.5, Lon: 119.4, At: p.now()})
+	p.run(time.Minute)
+	r := p.review(p.city)
+	r.gather(2, 3)
+	if got := r.everything(); !strings.Contains(got, "老网格员") || !strings.Contains(got, "119.4") {
+		t.Fatalf("before the erasure: %s", got)
+	}
+	r.township.Do(command.PersonErase, state.NumberKey{Number: warden})
+	r.run(time.Minute)
+	for range 2 { // before and after retention has run
+		r.wantShare(3, "complete")
+		r.want(only(timeline.Message), "0 message 匿名 水位上涨", "3 message 村民 收到")
+		if got := r.everything(); strings.Contains(got, "网格员") || strings.Contains(got, "119.4") {
+			t.Errorf("after the erasure: %s", got)
+		}
+		r.expire(r.city, state.ExpireChange{Now: r.now() + 2*day})
+	}
+	r.expire(r.city, state.ExpireChange{Now: r.now() + 400*day, Messages: r.now() + 200*day})
+	if left := must(r.city.State().ErasedPeople()); len(left) > 0 {
+		t.Errorf("the note outlasts the copies: %+v", left)
+	}
+}
+
+// everything returns all items of a review as JSON.
+func (r review) everything() string {
+	page := must(r.reader().Read(r.t.Context(), 0, 1000, timeline.Filter{}))
+	return string(must(json.Marshal(page.Items)))
+}
+
+func TestAnErasureHereKeepsTheCopiesAndTheirNamesakes(t *testing.T) {
+	r, _ := gatheredTownship(t, state.ClusterVersion)
+	r.city.Do(command.UnitSet, state.Unit{Number: 10101, Name: "网格员", Kind: state.PersonUnit})
+	r.ask(2)
+	r.city.Do(command.PersonErase, state.NumberKey{Number: 10101})
+	r.answer()
+	r.expire(r.city, state.ExpireChange{Now: r.now() + 2*day})
+	r.wantShare(2, "complete")
+	r.wantShare(3, "complete")
+	r.want(only(timeline.Message), "0 message 网格员 水位上涨")
+}
+
+func TestAnErasureByThePreviousReleaseDropsThatSitesCopies(t *testing.T) {
+	r, part := gatheredTownship(t, state.PreviousVersion)
 	r.township.Do(command.PersonErase, state.NumberKey{Number: warden})
 	r.run(time.Minute)
 	for range 2 { // before and after retention has come to it, and to files that nothing names
@@ -59,33 +109,12 @@ func TestAnErasureBelowDropsThatSitesCopiesAbove(t *testing.T) {
 		r.wantShare(2, "complete")
 		r.want(only(timeline.Message))
 		r.expire(r.city, state.ExpireChange{Now: r.now() + 2*day})
-		r.expire(r.township, state.ExpireChange{Now: r.now() + 2*day})
 	}
-	for _, s := range []*virtual.Site{r.city, r.township} {
-		if must(s.State().FileReferenced(part)) {
-			t.Errorf("site %d keeps the part", must(s.State().Site()).Number)
-		}
+	if must(r.city.State().FileReferenced(part)) {
+		t.Error("the part is kept")
 	}
 	r.gather(3)
-	r.wantShare(3, "complete")
 	r.want(only(timeline.Message), "0 message 匿名 水位上涨")
-}
-
-func TestAnErasureHereDropsAllCopiesAndOpenQuestions(t *testing.T) {
-	r, part := gatheredTownship(t)
-	r.city.Do(command.UnitSet, state.Unit{Number: 10101, Name: "市长", Kind: state.PersonUnit})
-	r.ask(2)
-	r.city.Do(command.PersonErase, state.NumberKey{Number: 10101})
-	r.answer()
-	r.wantShare(2, "dropped", "copy_erased")
-	r.wantShare(3, "dropped", "copy_erased")
-	r.gather(3) // before retention has come to it
-	r.expire(r.city, state.ExpireChange{Now: r.now() + 2*day})
-	r.wantShare(3, "complete")
-	r.wantShare(2, "dropped", "copy_erased")
-	if !must(r.city.State().FileReferenced(part)) {
-		t.Error("the new copy, which has the same content, has lost its file")
-	}
 }
 
 func TestAClockThatWasSetAfterwardsIsCorrectedByHand(t *testing.T) {

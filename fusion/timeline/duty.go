@@ -17,9 +17,9 @@ func (p *reading) entries() error {
 		if !p.goOn(at) {
 			return false
 		}
-		x := Item{Key: e.ID.String(), Of: e.ID.String(), Kind: Log, What: string(e.Kind), At: at, Who: p.person(e.By),
-			Text: e.Text, Exercise: e.Exercise, Filed: p.filed[e.Incident.String()]}
-		_, x.Groups = p.recipients(e.Groups...)
+		x := Item{Key: e.ID.String(), Of: e.ID.String(), Kind: Log, What: string(e.Kind), At: at,
+			Who: p.person(e.By, at), Text: e.Text, Exercise: e.Exercise, Filed: p.filed[e.Incident.String()]}
+		_, x.Groups = p.recipients(at, e.Groups...)
 		switch e.Kind {
 		case state.ReportInEntry, state.ReportSentEntry: // the reports themselves say more
 			return true
@@ -101,9 +101,9 @@ func (p *reading) exercises() error {
 	list, err := state.Collect(p.view.ExercisesIn(p.Reader.from-lookBack, p.until))
 	for _, e := range list {
 		x := Item{Key: e.ID.String() + " begin", Of: e.ID.String(), Kind: Plan, What: "exercise_begin", At: e.Began,
-			Who: p.person(e.Director), Text: e.Name, Exercise: e.Name}
+			Who: p.person(e.Director, e.Began), Text: e.Name, Exercise: e.Name}
 		p.addOwn(x)
-		x.Key, x.What, x.At, x.Who = e.ID.String()+" end", "exercise_end", e.Ended, p.person(e.EndedBy)
+		x.Key, x.What, x.At, x.Who = e.ID.String()+" end", "exercise_end", e.Ended, p.person(e.EndedBy, e.Ended)
 		p.addOwn(x)
 	}
 	return err

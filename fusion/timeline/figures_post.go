@@ -43,14 +43,14 @@ func (p *posts) of(unit fusion.Number, notice string) *Post {
 	p.note(listErr)
 	p.note(err)
 	d := cmp.Or(listed.Division, contact.Division)
-	post := Post{p.nameAt(d, warning.Township), p.nameAt(d, warning.Village), cmp.Or(listed.Duty, contact.Duty)}
+	post := Post{p.divisionAt(d, warning.Township), p.divisionAt(d, warning.Village), cmp.Or(listed.Duty, contact.Duty)}
 	if post == (Post{}) {
 		return nil
 	}
 	return &post
 }
 
-func (p *posts) nameAt(d warning.Division, level warning.Level) string {
+func (p *posts) divisionAt(d warning.Division, level warning.Level) string {
 	if d.Level() < level {
 		return ""
 	}

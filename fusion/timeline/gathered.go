@@ -20,6 +20,9 @@ type siteCopy struct {
 
 func (r *Reader) readCopies(v *state.View) error {
 	list, err := v.Gatherings(r.timeline.ID)
+	if err == nil && len(list) > 0 {
+		r.erased, err = v.ErasedPeople()
+	}
 	r.copies = make(map[fusion.Site]*siteCopy)
 	for _, g := range list {
 		c := &siteCopy{Gathering: g, ahead: g.CopyAhead()}
@@ -154,6 +157,7 @@ func (p *reading) list(c *siteCopy, x state.TimelinePart, name string) []Item {
 		p.note(fusion.E(fusion.Conflict, "part_unreadable",
 			"the timeline of %s can't be read, so gather it again: %v", p.siteName(c.Site), err))
 	}
+	items = p.withoutErased(c, items)
 	if len(p.lists) == keptLists {
 		clear(p.lists)
 	}
@@ -215,8 +219,8 @@ func (p *reading) issuer(x *Item) string {
 		n, _ := p.view.Notice(id)
 		user = n.By
 	}
-	if siteOfUser(user) != 0 || p.person(user) == "" {
+	if siteOfUser(user) != 0 || p.person(user, x.At) == "" {
 		return ""
 	}
-	return p.self.Name + " " + p.person(user)
+	return p.self.Name + " " + p.person(user, x.At)
 }

@@ -14,16 +14,20 @@ type names struct {
 	view    *state.View
 	err     error
 	numbers map[fusion.Number]named
-	users   map[string]string
+	users   map[string]named
 }
 
 type named struct {
 	name  string
 	group bool
+	past  state.PastNames
 }
 
+// at returns the name of a moment.
+func (x named) at(moment Millis) string { return cmp.Or(x.past.At(moment), x.name) }
+
 func newNames(v *state.View) names {
-	return names{view: v, numbers: make(map[fusion.Number]named), users: make(map[string]string)}
+	return names{view: v, numbers: make(map[fusion.Number]named), users: make(map[string]named)}
 }
 
 // note keeps an error, unless it only says that an object is gone.
@@ -55,20 +59,25 @@ func (n *names) lookUp(number fusion.Number) named {
 	if deleted != "" { // many records keep the name of their time, and one person must have one name
 		name = strings.TrimSuffix(name, state.DeletedMark)
 	}
-	x = named{cmp.Or(name, number.String()), kind == "group" || endedGroup}
+	past, err := n.view.PastNamesOf(number)
+	n.note(err)
+	x = named{cmp.Or(name, number.String()), kind == "group" || endedGroup, past}
 	n.numbers[number] = x
 	return x
 }
 
 func (n *names) nameOf(number fusion.Number) string { return n.lookUp(number).name }
 
-// recipients returns the names of those numbers that are no groups, and of the groups.
-func (n *names) recipients(numbers ...fusion.Number) (people, groups []string) {
+// nameAt returns the name that a number had at a moment.
+func (n *names) nameAt(number fusion.Number, at Millis) string { return n.lookUp(number).at(at) }
+
+// recipients returns the names of those numbers that are no groups, as of a moment, and the names of the groups.
+func (n *names) recipients(at Millis, numbers ...fusion.Number) (people, groups []string) {
 	for _, number := range numbers {
 		if x := n.lookUp(number); x.group {
 			groups = append(groups, x.name)
 		} else if number != 0 {
-			people = append(people, x.name)
+			people = append(people, x.at(at))
 		}
 	}
 	return people, groups
@@ -81,34 +90,35 @@ func siteOfUser(user string) fusion.Site {
 	return fusion.Site(site)
 }
 
-// person returns the name of a user. The server itself has none.
-func (n *names) person(user string) string {
-	name, known := n.users[user]
+// person returns the name that a user had at a moment. The server itself has none.
+func (n *names) person(user string, at Millis) string {
+	x, known := n.users[user]
 	if known || user == "" || user == "system" {
-		return name
+		return x.at(at)
 	}
 	if site := siteOfUser(user); site != 0 {
-		name = n.siteName(site)
+		x.name = n.siteName(site)
 		if login, _, _ := strings.Cut(user, "@"); login != "" && login != "system" {
-			name += "（账号 " + login + "）" // "account": other sites send only the log-in
+			x.name += "（账号 " + login + "）" // "account": other sites send only the log-in
 		}
 	} else {
 		u, err := n.view.User(user)
 		n.note(err)
-		name = cmp.Or(n.nameOf(u.Unit), user)
+		x = n.lookUp(u.Unit)
+		x.name = cmp.Or(x.name, user)
 	}
-	n.users[user] = name
-	return name
+	n.users[user] = x
+	return x.at(at)
 }
 
 // sender names a user like person does, but another site's by the unit that has sent a message.
-func (n *names) sender(user string, message fusion.ID) string {
+func (n *names) sender(user string, message fusion.ID, at Millis) string {
 	if site := siteOfUser(user); site != 0 {
 		if m, err := n.view.Message(message); err == nil && n.nameOf(m.From) != m.From.String() {
-			return n.siteName(site) + " " + n.nameOf(m.From)
+			return n.siteName(site) + " " + n.nameAt(m.From, at)
 		}
 	}
-	return n.person(user)
+	return n.person(user, at)
 }
 
 func (n *names) siteName(site fusion.Site) string {

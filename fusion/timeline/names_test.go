@@ -8,6 +8,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/timeline"
+	"github.com/guantong-net/guantong/testbed/rig/virtual"
 )
 
 func TestAnotherSitesOrderNamesItsGiverAndNotTheLogIn(t *testing.T) {
@@ -31,4 +32,31 @@ func TestADeletedPersonHasOneNameInAllRows(t *testing.T) {
 	p.write(warden, patrol, "水位上涨")
 	p.township.Do(command.UnitDelete, state.NumberKey{Number: warden})
 	p.review(p.township).want(only(timeline.Message), "0 message 网格员 水位上涨")
+}
+
+func (p *province) rename(n fusion.Number, name string) {
+	u := must(p.township.State().Unit(n))
+	u.Name = name
+	p.township.Do(command.UnitSet, u)
+}
+
+func TestWordsKeepTheNameOfTheirTimeUntilAnErasure(t *testing.T) {
+	p := newProvince(t)
+	p.write(warden, shared, "水位上涨")
+	p.run(10 * time.Second)
+	p.rename(warden, "李强")
+	p.run(10 * time.Second)
+	p.write(warden, shared, "已转移")
+	p.run(time.Minute)
+	for _, s := range []*virtual.Site{p.township, p.county} {
+		p.review(s).want(only(timeline.Message), "0 message 网格员 水位上涨", "21 message 李强 已转移")
+	}
+	p.township.Do(command.PersonErase, state.NumberKey{Number: warden})
+	p.run(time.Minute)
+	for _, s := range []*virtual.Site{p.township, p.county} {
+		p.review(s).want(only(timeline.Message), "0 message 匿名 水位上涨", "21 message 匿名 已转移")
+		if left := must(s.State().AllPastNames()); len(left) > 0 {
+			t.Errorf("past names are left: %+v", left)
+		}
+	}
 }

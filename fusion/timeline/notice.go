@@ -30,7 +30,7 @@ func (p *reading) notices() error {
 // a plan's step leaves the count to that step, and adds to it only those whom it has reached.
 func (p *reading) addNotice(n state.Notice, step string) {
 	x := Item{Key: "notice " + n.ID.String(), Of: n.ID.String(), Kind: Warning, What: string(n.Kind), At: n.At,
-		Who: p.person(n.By), Text: noticeText(n), Exercise: n.Exercise, Urgent: n.Level() <= fusion.Flash,
+		Who: p.person(n.By, n.At), Text: noticeText(n), Exercise: n.Exercise, Urgent: n.Level() <= fusion.Flash,
 		Incoming: siteOfUser(n.By) != 0, Coverage: &Coverage{}}
 	x.Earlier = x.Incoming && n.Warning != nil && state.MillisOf(n.Warning.ID.Sent)+sameMoment < p.Reader.from
 	sites, err := p.view.NoticeSites(n.ID)

@@ -27,9 +27,9 @@ func (p *reading) orders() error {
 
 func (p *reading) addOrder(r state.RollCall, at Millis) {
 	x := Item{Key: "order " + r.ID.String(), Of: r.ID.String(), Kind: Order, What: "order", At: at,
-		Who: p.sender(r.By, r.Message), Text: r.Order, Exercise: r.Exercise, Urgent: r.IsOrder(),
+		Who: p.sender(r.By, r.Message, r.Start), Text: r.Order, Exercise: r.Exercise, Urgent: r.IsOrder(),
 		Incoming: r.Site != 0, Coverage: &Coverage{}}
-	if _, x.Groups = p.recipients(r.To()...); !r.IsOrder() {
+	if _, x.Groups = p.recipients(r.Start, r.To()...); !r.IsOrder() {
 		x.What = "roll_call"
 	} else if !x.Incoming {
 		p.addOwn(Item{Key: x.Key + " end", Of: x.Of, Kind: Log, What: "order_end", At: r.End, Groups: x.Groups,
@@ -113,7 +113,7 @@ func (p *reading) textsOf(r state.RollCall, given Millis) map[fusion.Number]orde
 // orderReceipt tells somebody who didn't confirm from somebody who was never told.
 func (p *reading) orderReceipt(order Item, r state.RollCall, e state.RollEntry, text orderText) Item {
 	title := cmp.Or(r.Order, "点名") // "roll-call"
-	x := receipt(order, title, unconfirmed, e.Unit, cmp.Or(e.Name, p.nameOf(e.Unit)))
+	x := receipt(order, title, unconfirmed, e.Unit, cmp.Or(e.Name, p.nameAt(e.Unit, order.At)))
 	if !p.filter.own { // a site above may not gather the person's own site
 		x.Site = e.Unit.Site()
 	}

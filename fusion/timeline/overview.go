@@ -84,7 +84,7 @@ func (r *Reader) Overview() (Overview, error) {
 func (o *Overview) addObjects(n *names) error {
 	marks, err := n.view.TimelineMarks(o.Timeline.ID)
 	for _, m := range marks {
-		o.Marks = append(o.Marks, Mark{m, n.person(m.By)})
+		o.Marks = append(o.Marks, Mark{m, n.person(m.By, m.Written)})
 	}
 	groups, groupsErr := n.view.Groups()
 	for _, g := range groups {
@@ -161,7 +161,7 @@ func (c *siteCopy) describe(s *Share, n *names) {
 		s.Size += x.Size
 	}
 	if e := c.Entered; e != nil {
-		s.Doubt, s.Entered = 0, &EnteredClock{n.person(e.By), e.At, c.Copy.Clock.Ahead()}
+		s.Doubt, s.Entered = 0, &EnteredClock{n.person(e.By, e.At), e.At, c.Copy.Clock.Ahead()}
 	}
 	switch {
 	case c.Dropped != "" && c.Answered && c.Failure == "":

@@ -24,7 +24,8 @@ func (p *reading) runs() error {
 		}
 		for i, c := range run.Changes {
 			p.addOwn(Item{Key: fmt.Sprint(run.ID, " level ", i), Of: run.ID.String(), Kind: Plan, What: levelWord(c.Level),
-				At: c.At, Who: p.person(c.By), Text: strings.TrimSpace(run.Name + "\n" + c.Note), Exercise: run.Exercise})
+				At: c.At, Who: p.person(c.By, c.At), Text: strings.TrimSpace(run.Name + "\n" + c.Note),
+				Exercise: run.Exercise})
 		}
 		steps, err := p.view.RunSteps(run.ID)
 		p.note(err)
@@ -52,7 +53,7 @@ func (p *reading) addStep(s state.RunStep, run state.PlanRun) {
 	}
 	s.Step.Title = plan.Fill(s.Step.Title, run)
 	x := Item{Key: key, Of: s.Run.String(), Kind: Plan, What: "step_" + string(s.State), At: at,
-		Who: p.person(cmp.Or(s.EndedBy, s.By)), Reason: s.Result.Reason, Exercise: s.Exercise,
+		Who: p.person(cmp.Or(s.EndedBy, s.By), at), Reason: s.Result.Reason, Exercise: s.Exercise,
 		Text: strings.TrimSpace(s.Step.Title + "\n" + cmp.Or(s.Note, plan.Fill(s.Step.Text, run)))}
 	missing := labelled("执行时找不到或未能呼叫", strings.Join(s.Result.Missing, "、")) // "not found or not rung then"
 	x.Text = joined("\n", x.Text, missing)
@@ -87,7 +88,7 @@ func (p *reading) addReceipts(step *Item, s state.RunStep) {
 		if reason == noReceipt && s.Step.Kind == state.ConferenceStep {
 			reason = p.whyNotJoined(unit)
 		}
-		x := receipt(parent, s.Step.Title, what, unit, cmp.Or(name, p.nameOf(unit)))
+		x := receipt(parent, s.Step.Title, what, unit, cmp.Or(name, p.nameAt(unit, parent.At)))
 		if !listed[x.Key] {
 			listed[x.Key] = true
 			x.Key, x.At, x.Reason = x.Key+" "+what, at, reason

@@ -34,7 +34,7 @@ func (p *reading) positions() error {
 
 func (p *reading) positionItem(x state.TrackPoint) Item {
 	return Item{Key: fmt.Sprint(x.Unit, " ", x.At), Site: x.Unit.Site(), Kind: Position, At: x.At, Known: x.Learned,
-		Unit: x.Unit, Who: p.nameOf(x.Unit), Place: &Place{x.Lat, x.Lon}, Exercise: x.Exercise}
+		Unit: x.Unit, Who: p.nameAt(x.Unit, x.At), Place: &Place{x.Lat, x.Lon}, Exercise: x.Exercise}
 }
 
 // sceneAge is how long before a timeline a position still shows where somebody was at its start.

@@ -31,6 +31,7 @@ type Reader struct {
 	subject  Subject
 	filed    map[string]bool // the IDs of the objects of its incident
 	copies   map[fusion.Site]*siteCopy
+	erased   []state.ErasedPerson // whom the copies may still have
 }
 
 // Subject is the incident, response or exercise that a timeline is about.

@@ -41,9 +41,12 @@ type province struct {
 	files                  map[string][]byte
 }
 
-func newProvince(t *testing.T) *province {
+func newProvince(t *testing.T) *province { return newProvinceAt(t, state.ClusterVersion) }
+
+func newProvinceAt(t *testing.T, version uint32) *province {
 	t.Parallel()
 	p := &province{Network: virtual.New(), t: t, files: make(map[string][]byte)}
+	p.Version = version
 	p.city, p.county, p.township = p.Add(1, "丽水市"), p.Add(2, "松阳县"), p.Add(3, "古市镇")
 	p.county.Join(p.city, "")
 	p.township.Join(p.county, "")

@@ -21,7 +21,7 @@ func (p *reading) bursts() error {
 		id := b.ID.String()
 		x := Item{Key: id, Of: id, Site: cmp.Or(b.Site, b.Talker.Site()), Kind: Speech, At: at,
 			Until: at + Millis(b.Duration), Known: burstKnown(b, at), Unit: b.Talker,
-			Who: cmp.Or(b.Name, p.nameOf(b.Talker)), Exercise: b.Exercise, Urgent: b.Emergency,
+			Who: cmp.Or(b.Name, p.nameAt(b.Talker, at)), Exercise: b.Exercise, Urgent: b.Emergency,
 			Files: []File{{Name: id + ".ogg", Type: "audio/ogg", Size: b.Size}}}
 		if b.Late {
 			x.happened = p.corrected(x.Site, at)
@@ -29,7 +29,7 @@ func (p *reading) bursts() error {
 		if !b.OnItsWay() && b.File != "" {
 			x.Files[0].Ref = "burst:" + id
 		}
-		if x.To, x.Groups = p.recipients(b.Groups...); !b.Call.IsZero() {
+		if x.To, x.Groups = p.recipients(at, b.Groups...); !b.Call.IsZero() {
 			x.What, x.Of = "in_call", b.Call.String()
 			x.Filed = p.filed[id]
 		}
@@ -90,9 +90,9 @@ func (p *reading) lateMessages() error {
 func (p *reading) messageItem(m state.Message, at Millis) Item {
 	id := m.ID.String()
 	x := Item{Key: id, Of: id, Site: m.From.Site(), Kind: Message, At: at, Written: m.Written, Unit: m.From,
-		Who: p.nameOf(m.From), Text: m.Text, Files: p.files(m.Attachments), Exercise: m.Exercise,
+		Who: p.nameAt(m.From, m.At), Text: m.Text, Files: p.files(m.Attachments), Exercise: m.Exercise,
 		Urgent: m.Precedence <= fusion.Flash || m.Plea != nil}
-	x.To, x.Groups = p.recipients(m.To...)
+	x.To, x.Groups = p.recipients(m.At, m.To...)
 	if m.Outside != nil {
 		x.What, x.Who = "outside", cmp.Or(m.Outside.Name, m.Outside.Number, x.Who)
 	}
@@ -125,7 +125,7 @@ func (p *reading) addSignatures(x *Item, message fusion.ID) {
 		if i := slices.IndexFunc(r.Steps, func(s state.ReceiptStep) bool { return s.State == state.Signed }); i >= 0 {
 			x.Coverage.Confirmed++
 			after := p.answeredAt(r.Recipient.Site(), r.Steps[i].At, x.At) - x.At
-			x.Signed = append(x.Signed, Signature{p.nameOf(r.Recipient), after})
+			x.Signed = append(x.Signed, Signature{p.nameAt(r.Recipient, x.At+after), after})
 		}
 	}
 	slices.SortStableFunc(x.Signed, func(a, b Signature) int { return cmp.Compare(a.After, b.After) })
@@ -164,16 +164,16 @@ func (p *reading) calls() error {
 			return false
 		}
 		x := Item{Key: "call " + c.ID.String(), Of: c.ID.String(), Kind: Call, What: c.Result, At: at, Until: c.End,
-			Unit: c.From, Who: cmp.Or(c.FromName, p.nameOf(c.From)), Exercise: c.Exercise}
+			Unit: c.From, Who: cmp.Or(c.FromName, p.nameAt(c.From, at)), Exercise: c.Exercise}
 		if c.From != 0 && c.FromName == c.From.String() { // such as another site's duty room
-			x.Who = p.siteName(c.From.Site()) + " " + p.nameOf(c.From)
+			x.Who = p.siteName(c.From.Site()) + " " + p.nameAt(c.From, at)
 		}
 		// A call that a dispatcher placed names their own position. One that the duty phone took names that telephone.
 		x.Incoming = c.Position != 0 && (c.To == c.Position || !p.wasPlacedAtConsole(c))
 		if (c.Result == "missed" || c.Result == "failed") && c.Answered != 0 { // missed, if somebody should call back
 			x.What = brokeOff
 		}
-		if x.To, x.Groups = p.recipients(cmp.Or(c.To, c.Position)); c.ToDigits != "" {
+		if x.To, x.Groups = p.recipients(at, cmp.Or(c.To, c.Position)); c.ToDigits != "" {
 			x.To, x.Groups = []string{c.ToDigits}, nil
 		}
 		if c.Answered != 0 {

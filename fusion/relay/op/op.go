@@ -82,6 +82,7 @@ const (
 	ClockTold     Type = 131 // the answer
 	TimelineAsked Type = 132 // a site above wants the destination's timeline of a span
 	TimelineSent  Type = 133 // the files that hold it
+	PersonErased  Type = 187 // a person whom the copies of the sender's timeline must no longer show
 
 	AnnotationChanged Type = 89 // an annotation (标绘) was drawn, changed or deleted
 	AnnotationRefused Type = 90 // the sender has no room for an annotation

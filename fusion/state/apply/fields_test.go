@@ -51,6 +51,7 @@ var opFieldsSince = map[string]uint32{
 	"op 61 3 30":   state.ClusterVersion,
 	"op 63 2 29":   state.ClusterVersion,
 	"op 63 2 30":   state.ClusterVersion,
+	"op 187":       state.ClusterVersion,
 	"op 176":       state.ClusterVersion,
 	"op 89 1 1 15": state.ClusterVersion, // never sent: see forOtherSites
 }

@@ -27,6 +27,9 @@ func PhoneSubject() Subject {
 			command.PhoneRevoke: OnCommand[state.IDKey]{
 				Run: (*Change).revokePhone, Audit: "phone.revoke", Reserve: UseReserveShare,
 			},
+			command.OwnerRevoke: OnCommand[state.IDKey]{
+				Run: (*Change).revokeOwner, Audit: "phone.revoke_owner", Reserve: UseReserveShare, IsNew: true,
+			},
 			command.PhonePush: OnCommand[state.PhoneSubscription]{Run: (*Change).subscribePhone},
 		},
 		Events: Events{
@@ -66,6 +69,12 @@ func (c *Change) enrolPhone(x state.PhoneEnrolling) error {
 	p.User, p.Unit = u.Name, u.Unit
 	if i.Lasts != 0 {
 		p.Ends = c.At() + i.Lasts
+	}
+	if lost, found := state.LostPhone(c, p.Unit, c.At()); found && p.Personal {
+		p.Team, p.Personal = true, false // a team's member remains one, and leaves when the lost phone would have ended
+		if lost.Ends > c.At() && (p.Ends == 0 || lost.Ends < p.Ends) {
+			p.Ends = lost.Ends
+		}
 	}
 	c.Set(state.PhoneSecretKey(p.ID), slices.Clone(x.Secret))
 	c.Set(state.PhonesOfKey(p.User).ID(p.ID), kv.Present)

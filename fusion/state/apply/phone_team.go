@@ -12,8 +12,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/table"
 )
 
-// This file makes the user for an enrolling phone, and removes it when the phone ends. A team's phone also gets a new
-// unit. A personal code instead proves that its holder is a person who is in the address book already.
+// This file makes the user for an enrolling phone, and removes it when the phone's time is over. A team's phone also
+// gets a new unit. A personal code instead proves that its holder is a person who is in the address book already.
 
 // newTeamMember makes the unit and the user of a team's phone.
 func (c *Change) newTeamMember(i state.PhoneInvitation, x state.PhoneEnrolling) (state.User, error) {
@@ -156,31 +156,94 @@ func (c *Change) checkInvitedPeople(i state.PhoneInvitation) error {
 	return nil
 }
 
+// revokePhone ends a phone and leaves its owner, who may come back with another one. Only somebody who was never let
+// in goes with the phone.
 func (c *Change) revokePhone(x state.IDKey) error {
-	p, there := kv.Get[state.EnrolledPhone](c, state.PhoneKey(x.ID))
-	if !there {
-		return refuse.Missing("phone_unknown", "there is no such phone")
+	p, err := c.phone(x.ID)
+	if err != nil {
+		return err
 	}
-	err := c.endPhone(p, c.Cmd.By)
-	c.Target = p.User
-	return err
+	defer func() { c.Target = p.User }()
+	if !state.IsUpgraded(c) || p.Waits {
+		return c.endPhone(p, c.Cmd.By)
+	}
+	if p.Revoked == 0 {
+		p.OwnerStays = p.Team
+		c.forgetLostPhones(p.Unit)
+		c.shutOut(p, c.Cmd.By)
+	}
+	return nil
+}
+
+// forgetLostPhones keeps a person's earlier phones from deciding when the person leaves.
+func (c *Change) forgetLostPhones(unit fusion.Number) {
+	for _, u := range state.UsersOfUnit(c, unit) {
+		for _, p := range state.PhonesOf(c, u.Name) {
+			if p.OwnerStays {
+				p.OwnerStays = false
+				c.savePhone(p)
+			}
+		}
+	}
+}
+
+// revokeOwner ends all phones of a team's member, and so the person's part at this site.
+func (c *Change) revokeOwner(x state.IDKey) error {
+	p, err := c.phone(x.ID)
+	if err != nil {
+		return err
+	}
+	defer func() { c.Target = p.User }()
+	for _, u := range state.UsersOfUnit(c, p.Unit) {
+		for _, other := range state.PhonesOf(c, u.Name) {
+			if other.Team && (other.Revoked == 0 || other.OwnerStays) {
+				other.OwnerStays = false
+				c.shutOut(other, c.Cmd.By)
+			}
+		}
+	}
+	if !p.Team || c.ownerLogsIn(p) {
+		return refuse.Conflict("owner_kept", "this person didn't come with a team's code alone: ask an administrator")
+	}
+	return c.retire(p)
+}
+
+func (c *Change) phone(id fusion.ID) (state.EnrolledPhone, error) {
+	p, there := kv.Get[state.EnrolledPhone](c, state.PhoneKey(id))
+	if !there {
+		return p, refuse.Missing("phone_unknown", "there is no such phone")
+	}
+	return p, nil
+}
+
+// shutOut saves a phone as revoked.
+func (c *Change) shutOut(p state.EnrolledPhone, by string) {
+	if p.Revoked == 0 {
+		p.Revoked, p.RevokedBy = c.At(), by
+	}
+	c.Delete(state.PhonePushKey(p.ID))
+	c.savePhone(p)
 }
 
 // endPhone ends an enrolment for good. It retires the unit that was made for a team's phone, unless the person can
-// still log in: as this user, or as another one after a merge.
+// still log in.
 func (c *Change) endPhone(p state.EnrolledPhone, by string) error {
-	if p.Revoked != 0 {
+	if p.Revoked != 0 && !p.OwnerStays {
 		return nil
 	}
-	p.Revoked, p.RevokedBy = c.At(), by
-	c.Delete(state.PhonePushKey(p.ID))
-	c.savePhone(p)
-	logsIn := func(u state.User) bool { return !c.hasNoOtherLogin(u.Name) }
-	merged := len(state.SamePerson(c, p.Unit)) > 1
-	if !p.Team || !c.hasNoOtherLogin(p.User) || (merged && slices.ContainsFunc(state.UsersOfUnit(c, p.Unit), logsIn)) {
+	p.OwnerStays = false
+	c.shutOut(p, by)
+	if !p.Team || c.ownerLogsIn(p) {
 		return nil
 	}
 	return c.retire(p)
+}
+
+// ownerLogsIn reports whether a phone's owner can still log in: as its user, or as another one after a merge.
+func (c *Change) ownerLogsIn(p state.EnrolledPhone) bool {
+	logsIn := func(u state.User) bool { return !c.hasNoOtherLogin(u.Name) }
+	merged := len(state.SamePerson(c, p.Unit)) > 1
+	return !c.hasNoOtherLogin(p.User) || (merged && slices.ContainsFunc(state.UsersOfUnit(c, p.Unit), logsIn))
 }
 
 // hasNoOtherLogin reports whether a user has neither a password nor another valid phone. It is false for a
@@ -246,7 +309,7 @@ func phonesDue(r kv.Source, now state.Moment, until state.Millis, limit int) (ex
 		switch ended := p.Ended(now.AsOf(p.At)); {
 		case ended != 0 && ended < until:
 			old = append(old, p)
-		case ended != 0 && p.Revoked == 0:
+		case ended != 0 && p.Revoked == 0, p.OwnerStays && p.Ends != 0 && p.Ends <= now.AsOf(p.At):
 			expired = append(expired, p)
 		}
 		return len(expired)+len(old) < limit
@@ -286,7 +349,8 @@ func (c *Change) DropPhone(p state.EnrolledPhone) error {
 	c.Delete(state.PhoneKey(p.ID), state.PhoneSecretKey(p.ID), state.PhonesOfKey(p.User).ID(p.ID))
 	c.EmitDeleted("phone", p.ID.String())
 	c.LeaveTombstone(p.ID)
-	if (!p.Team && !p.Personal) || !c.hasNoOtherLogin(p.User) {
+	_, lostAnother := state.LostPhone(c, p.Unit, c.At())
+	if (!p.Team && !p.Personal) || !c.hasNoOtherLogin(p.User) || lostAnother {
 		return nil
 	}
 	if kv.Has(c, table.User.Named(p.User)) {

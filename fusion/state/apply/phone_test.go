@@ -49,7 +49,7 @@ func TestAPersonsInvitationEnrolsAsManyPhonesAsItSays(t *testing.T) {
 	}
 }
 
-func TestEachPhoneOfATeamGetsAUnitThatEndsWithIt(t *testing.T) {
+func TestEachPhoneOfATeamGetsAUnitThatCanBeRevoked(t *testing.T) {
 	s := sampleSite(t)
 	s.invite(1, state.PhoneInvitation{Groups: []fusion.Number{10100, 10101}, Team: "志愿者", Uses: 5})
 	first := s.do(command.PhoneEnrol, enrolling(1, 1, "王芳"))
@@ -71,11 +71,15 @@ func TestEachPhoneOfATeamGetsAUnitThatEndsWithIt(t *testing.T) {
 		t.Errorf("made the user %+v", u)
 	}
 	s.do(command.PhoneRevoke, state.IDKey{ID: first})
+	if got := members(); len(got) != 4 {
+		t.Errorf("the owner has left with the phone: members are %v", got)
+	}
+	s.do(command.OwnerRevoke, state.IDKey{ID: first})
 	if got := members(); !slices.Equal(got, []fusion.Number{10002, 10501, undialled}) {
 		t.Errorf("after the revocation members are %v", got)
 	}
 	if u := must[state.User](t)(s.view().User("phone.500")); !u.Disabled {
-		t.Error("the user of a revoked phone may still log in")
+		t.Error("the user of a revoked person may still log in")
 	}
 	if u := must[state.Unit](t)(s.view().Unit(10500)); u.Name != "王芳" || u.Org != "志愿者" || !u.Revoked {
 		t.Errorf("its unit is %+v", u)
@@ -89,6 +93,7 @@ func TestASecurityAdministratorStaysWhenThePhoneEnds(t *testing.T) {
 	u := must[state.User](t)(s.view().User("phone.500"))
 	u.Roles = []fusion.Role{fusion.SecurityAdmin}
 	s.do(command.UserSet, state.UserChange{User: u})
+	s.refused("owner_kept", command.OwnerRevoke, state.IDKey{ID: id})
 	s.do(command.PhoneRevoke, state.IDKey{ID: id})
 	if u := must[state.User](t)(s.view().User("phone.500")); u.Disabled {
 		t.Error("the security administrator was disabled with the phone")
@@ -121,6 +126,34 @@ func TestPhonesEndWithTheirTimeAndAreForgottenLater(t *testing.T) {
 	}
 	if _, err := s.view().User("phone.500"); fusion.ReasonOf(err) != "user_unknown" {
 		t.Errorf("its user: %v", err)
+	}
+}
+
+func TestTheOwnerOfALostPhoneStaysUntilItsTimeIsOver(t *testing.T) {
+	for _, comesBack := range []bool{false, true} {
+		s := sampleSite(t)
+		s.invite(1, state.PhoneInvitation{Groups: []fusion.Number{10100}, Team: "志愿者", Uses: 5, Lasts: hour})
+		s.do(command.PhoneRevoke, state.IDKey{ID: s.do(command.PhoneEnrol, enrolling(1, 1, "王芳"))})
+		if comesBack {
+			s.invite(2, state.PhoneInvitation{People: []fusion.Number{10500}, Team: "王芳", Uses: 1})
+			x := enrolling(2, 2, "手机")
+			x.Person = 10500
+			p := must[state.EnrolledPhone](t)(s.view().EnrolledPhone(s.do(command.PhoneEnrol, x)))
+			if p.Unit != 10500 || p.User != "phone.500" || !p.Team {
+				t.Errorf("came back as %+v", p)
+			}
+		}
+		for _, over := range []bool{false, true} {
+			x := state.ExpireChange{Now: state.Millis(s.now), Messages: 1}
+			s.do(command.Expire, x)
+			if u := must[state.Unit](t)(s.view().Unit(10500)); u.Revoked != over {
+				t.Errorf("back: %t, time is over: %t, the person: %+v", comesBack, over, u)
+			}
+			if must[bool](t)(s.view().ExpireDue(x)) {
+				t.Error("retention has left something")
+			}
+			s.now += 2 * int64(hour)
+		}
 	}
 }
 

@@ -132,7 +132,9 @@ func (c *Change) defineUnit(x unitOp, o *op.Op, seq uint64) error {
 	if u.Revoked {
 		c.noteRevocation(u.Number)
 	}
+	old, _ := kv.Get[state.Unit](c, table.Unit.Of(u.Number))
 	c.saveForeignUnit(u)
+	c.notePastName(old, u, min(state.Millis(o.At), c.At())) // the op may have waited for a link
 	return nil
 }
 

@@ -188,7 +188,7 @@ func (c *Change) retellUnit(u state.Unit) {
 
 // tellUnitDeleted revokes a unit at other sites. They keep its name, which their messages and orders still show.
 func (c *Change) tellUnitDeleted(u state.Unit) {
-	if !u.Revoked {
+	if erased := u.Name == state.ErasedName && state.IsUpgraded(c); erased || !u.Revoked {
 		u.Revoked = true
 		c.retellUnit(u)
 	}

@@ -48,9 +48,10 @@ func UnitSubject() Subject {
 			command.UnitsSeen: OnCommand[state.UnitsSeen]{Run: (*Change).seeUnits},
 		},
 		Events: Events{
-			"unit":      EventOf[state.Unit],
-			"extension": EventOf[state.Extension],
-			"contact":   EventOf[state.Contact],
+			"unit":       EventOf[state.Unit],
+			"past_names": EventOf[state.PastNames],
+			"extension":  EventOf[state.Extension],
+			"contact":    EventOf[state.Contact],
 		},
 		Ops: Ops{
 			op.UnitDefined: OnOp[unitOp]{
@@ -119,6 +120,7 @@ func (c *Change) StoreUnit(u state.Unit) error {
 		c.Target = u.Number.String()
 	}
 	c.Emit("unit", u.Number.String(), u)
+	c.notePastName(old, u, c.At())
 	return nil
 }
 
@@ -296,6 +298,8 @@ func (c *Change) retireNumber(u state.Unit) {
 	mayBeListed := kv.Any(c, table.RollCall.Key()) || kv.Any(c, table.NoticeTime.Key()) // searching all lists would take long
 	if u.Kind == state.PersonUnit && (hasPast || mayBeListed) {
 		c.Save(state.FormerOwnerKey(u.Number), u.Name)
+	} else {
+		c.DropPastNames(u.Number) // the number may go to somebody else
 	}
 }
 

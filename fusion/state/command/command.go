@@ -164,6 +164,7 @@ const (
 	PhoneInviteEnd Type = 261 // state.IDKey
 	PhoneEnrol     Type = 262 // state.PhoneEnrolling
 	PhoneRevoke    Type = 263 // state.IDKey
+	OwnerRevoke    Type = 975 // state.IDKey: a team's phone, whose owner leaves the site
 	PersonVet      Type = 610 // state.Vetting: a dispatcher's decision on a self-named person
 	PeopleMerge    Type = 611 // state.PeopleMerge
 	PhonePush      Type = 264 // state.PhoneSubscription: where a phone gets push messages

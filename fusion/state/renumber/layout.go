@@ -70,6 +70,7 @@ func peopleLayouts() []recordLayout {
 		{table.FormerMember, "u NUMBER SEQ NUMBER", renumbered[state.FormerMember]},
 		{table.Edit, "F NUMBER", nil},
 		{table.Edit, "I", renumbered[fusion.Number]},
+		{table.Edit, "N NUMBER", renumbered[state.PastNames]},
 		{table.Edit, "S", renumbered[fusion.Number]},
 		{table.Edit, "W NUMBER", renumbered[state.MemberSweep]},
 		{table.Edit, "m NUMBER NUMBER", renumbered[state.MemberSet]},

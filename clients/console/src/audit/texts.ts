@@ -26,6 +26,7 @@ export const zh = {
   action: {
     unit_vet: '核实自报人员', unit_merge: '合并重复人员', phone_text: '短信发送个人码',
     phone_invite: '邀请手机', phone_uninvite: '撤销手机邀请', phone_enrol: '登记手机', phone_revoke: '停用手机',
+    phone_revoke_owner: '移除队员',
     phone_login: '手机登录', import_sheets: '查看账号单', import_printed: '账号单已打印', record_pictures: '录像',
     keep_pictures: '留存录像', roll_call_start: '开始点名', roll_call_stop: '停止点名',
     node_full_disk: '磁盘已满，主节点移交', node_slow_disk: '磁盘过慢，主节点移交', node_refused: '拒绝节点入网',
@@ -91,6 +92,7 @@ export const en: typeof zh = {
   action: {
     unit_vet: 'vet a self-named person', unit_merge: 'merge two people', phone_text: 'text a personal code',
     phone_invite: 'invite phones', phone_uninvite: 'revoke an invitation of phones', phone_enrol: 'enrol a phone',
+    phone_revoke_owner: 'remove a team’s member',
     phone_revoke: 'revoke a phone', phone_login: 'phone logged in', import_sheets: 'read account sheets',
     import_printed: 'account sheets printed', record_pictures: 'record video', keep_pictures: 'keep recording',
     roll_call_start: 'roll-call started', roll_call_stop: 'roll-call stopped',

@@ -26,13 +26,13 @@ export const action = (a: Audit): string =>
 export const result = (a: Audit): string => (a.result === 'ok' ? '' : translateOr(`reason.${a.result}`, a.result))
 
 /** The person's name with the log-in name, since only the latter is unique. */
-function withLogin(user: string): string {
+function withLogin(user: string, at = Infinity): string {
   if (user === '(unknown)') return t('security.unknown_user')
-  const name = useRecord().personOf(user)
+  const name = useRecord().personAt(user, at)
   return name === user ? user : `${name}（${user}）`
 }
-export const person = ({ by }: Audit): string =>
-  (by === 'system' || by === 'operator' ? t(`audit.${by}`) : withLogin(by))
+export const person = ({ by, at }: Audit): string =>
+  (by === 'system' || by === 'operator' ? t(`audit.${by}`) : withLogin(by, at))
 
 /** The origin of an action: an address, or the server's own command line. */
 export function source(a: Audit): string {

@@ -80,7 +80,7 @@ const callBack = (c: CallRecord) => attempt(() => calls.place({ ...callBackTarge
               </td>
               <td>
                 {{ record.nameOf(c.position ?? c.to) }}
-                <span class="dim">{{ record.personOf(c.by) || (shownAsOutgoing(c) ? c.from_name : '') }}</span>
+                <span class="dim">{{ record.personAt(c.by, c.start) || (shownAsOutgoing(c) ? c.from_name : '') }}</span>
               </td>
               <td :class="{ bad: c.result === 'missed' && !c.returned && !isOutgoing(c) }">
                 {{ resultOf(c) }}<span v-if="c.returned && !isOutgoing(c)" class="good"> · {{ $t('calls.returned') }}</span>

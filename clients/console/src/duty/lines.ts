@@ -14,7 +14,7 @@ import { clock, day, span, stamp } from '../ui/time'
 import { cameLate, minute, word } from '../warnings/words'
 import type {
   Alert, AlertState, CallRecord, Entry, Handover, IncidentChange, IncidentInfo, IncidentThing, ItemKind, LoggedNotice, Message,
-  Receipt, RollCall, RollEntry, ShiftLog, Shortfall,
+  Num, Receipt, RollCall, RollEntry, ShiftLog, Shortfall,
 } from '../wire/types'
 
 /** What happened at a position during a period, or in an incident. */
@@ -36,7 +36,7 @@ export function linesOf(h: Happenings): Line[] {
   const record = useRecord()
   /** Makes a line. Only a line with an `itemKind` can be filed under an incident. */
   const line = (kind: string, at: number, id: string, by: string | undefined, text: string, itemKind?: ItemKind): Line =>
-    ({ kind, at, id: kind + id, by: useRecord().personOf(by ?? ''), text: text.replace(/\s+/g, ' ').trim(), thing: itemKind && { kind: itemKind, key: id } })
+    ({ kind, at, id: kind + id, by: record.personAt(by, at), text: text.replace(/\s+/g, ' ').trim(), thing: itemKind && { kind: itemKind, key: id } })
   /** Taking and ending have lines of their own, since they may fall into a later shift. */
   function alertLines(a: Alert): Line[] {
     const kind = ofZone(a) ? 'zone' : 'alert'
@@ -65,7 +65,7 @@ export function linesOf(h: Happenings): Line[] {
     ...(h.shortfalls ?? []).map((x) => line('shortfall', x.at, x.id, x.by, shortfallText(x))),
     ...(h.handovers ?? []).map((x) => line('handover', x.at, x.id, x.to || x.from, handoverText(x))),
     ...(h.bursts ?? []).map((b) => line('burst', b.start, b.id, undefined,
-      `${b.name || record.nameOf(b.talker)} → ${(b.groups ?? []).map(record.nameOf).join('、')} ${span(b.duration_ms)}`,
+      `${b.name || record.nameAt(b.talker, b.start)} → ${(b.groups ?? []).map(record.nameOf).join('、')} ${span(b.duration_ms)}`,
       'burst')),
     ...(h.conferences ?? []).map((c) => line('conference', c.start, c.id, c.by,
       `${c.name}${c.end ? ` ${t('duty.until', { at: clock(c.end) })}` : ''}`, 'conference')),
@@ -88,7 +88,7 @@ export function linesOf(h: Happenings): Line[] {
 
 function messageText(m: Message, receipts: Receipt[]): string {
   const { t } = i18n.global
-  const nameOf = useRecord().nameOf
+  const nameOf = (n: Num) => useRecord().nameAt(n, m.at)
   const words = `${nameOf(m.from)} → ${m.to.map(nameOf).join('、')}：${textOf(m) || t('messages.files')}`
   const mark = m.plea ?? m.unclear
   const summary = mark ? `${words} · ${readerText(mark.read_by)}` : words
@@ -110,12 +110,14 @@ function readerText(user: string | undefined): string {
   return user ? t('duty.text_read', { who: useRecord().personOf(user) }) : t('duty.text_unread')
 }
 
+const callerOf = (a: Alert): string => nameWithSite(a.unit, useRecord().nameAt(a.unit, a.raised))
+
 function alertText(a: Alert): string {
   const { t } = i18n.global
   const words = alertWords.value
   return [
     ...(ofZone(a) || a.carries ? [a.carries && senderName(a), a.text] : [
-      nameWithSite(a.unit), a.text, a.presses && words.presses(a.presses),
+      callerOf(a), a.text, a.presses && words.presses(a.presses),
       firstPress(a) !== a.raised && words.first(clock(firstPress(a))),
     ]),
     a.state === 'raised' && t('alerts.state.raised'),
@@ -124,14 +126,14 @@ function alertText(a: Alert): string {
 
 function stepText(a: Alert, state: AlertState): string {
   const { t } = i18n.global
-  const sender = a.carries ? senderName(a) : nameWithSite(a.unit)
+  const sender = a.carries ? senderName(a) : callerOf(a)
   const subject = ofZone(a) ? a.text : sender
   const result = state === 'cleared' && a.result ? ` · ${t('duty.came_to', { result: a.result })}` : ''
   return `${a.exercise ? t('warnings.drill') : ''}${subject}（${stamp(a.raised)}）· ${t(`alerts.state.${state}`)}${result}`
 }
 
 function callText(c: CallRecord): string {
-  const nameOf = useRecord().nameOf
+  const nameOf = (n?: Num) => useRecord().nameAt(n, c.start)
   const length = c.answered ? ` ${span(c.end - c.answered)}` : ''
   const called = isOutgoing(c) ? c.to : (c.position ?? c.to)
   return `${c.from_name || nameOf(c.from)} → ${c.to_digits || nameOf(called)} ${resultOf(c)}${length}`
@@ -144,7 +146,7 @@ function callText(c: CallRecord): string {
 function rollText(r: RollCall, h: Happenings): string {
   const { t } = i18n.global
   const record = useRecord()
-  const name = (x: RollEntry) => nameWithSite(x.unit, x.name)
+  const name = (x: RollEntry) => nameWithSite(x.unit, x.name || record.nameAt(x.unit, r.start))
   const [answered, totals] = [confirmed(r), totalsOf(r)]
   const awaitsTurn = (x: RollEntry) => !r.order && x.state !== 'silent'
   const unanswered = missing(r).filter((x) => !awaitsTurn(x))
@@ -153,7 +155,7 @@ function rollText(r: RollCall, h: Happenings): string {
   // These people confirmed the order's signal by a key, but gave no receipt for its text.
   const signalOnly = h.signal_only?.find((x) => x.order === r.id)?.names.join('、')
   // How a person confirmed an order, and which user noted it.
-  const means = (x: RollEntry) => (r.order ? `（${t(`duty.by_${how(x).by}`, { who: record.personOf(how(x).user) })}）` : '')
+  const means = (x: RollEntry) => (r.order ? `（${t(`duty.by_${how(x).by}`, { who: record.personAt(how(x).user, r.start) })}）` : '')
   return [
     [r.order, groupsOf(r).map(record.nameOf).join('、')].filter(Boolean).join(' · '),
     answered.length && t(r.order ? 'log.confirmed' : 'log.answered', {

@@ -57,7 +57,7 @@ const furthestState = computed(() => {
 })
 const sender = computed(() => (m.value.outside
   ? useOutside().senderOf(m.value)
-  : record.nameOf(m.value.from) || record.personOf(m.value.by)))
+  : record.nameAt(m.value.from, m.value.at) || record.personAt(m.value.by, m.value.at)))
 /** Other sites' positions have no names here. */
 const position = computed(() => record.positions.get(m.value.from_position ?? 0))
 const isCalledOff = computed(() => !!record.rollcalls.get(m.value.order ?? '')?.called_off)

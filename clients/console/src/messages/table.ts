@@ -15,7 +15,8 @@ export function messageRows(list: Message[]): string[][] {
     return totals ? `${totals.confirmed}/${totals.meant}` : ''
   }
   const row = (m: Message) => [
-    `${day(m.at)} ${clock(m.at)}`, record.nameOf(m.from) || record.personOf(m.by), m.to.map(record.nameOf).join('、'),
+    `${day(m.at)} ${clock(m.at)}`, record.nameAt(m.from, m.at) || record.personAt(m.by, m.at),
+    m.to.map((n) => record.nameAt(n, m.at)).join('、'),
     marked(m, textOf(m)), (m.attachments ?? []).map((a) => a.name).join('、'),
     t(`precedence.${m.precedence}`), signed(m),
   ]

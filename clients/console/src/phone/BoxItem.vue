@@ -1,7 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import DeliveryMark from '../delivery/DeliveryMark.vue'
-import { useSession } from '../session/store'
 import { clock } from '../ui/time'
 import { useAccount } from './account'
 import HelpNumbers from './HelpNumbers.vue'
@@ -13,21 +12,18 @@ import { words } from './words'
 /** One item of the outbox, with the reason why the server doesn't have it yet. */
 const props = defineProps<{ item: Item }>()
 const outbox = useOutbox()
-const session = useSession()
 const account = useAccount()
 const task = computed(() => props.item.task)
-const byOtherUser = computed(() => !!session.name && props.item.by !== session.name)
 const reason = computed(() => {
   const w = words.value.box
   const fractionSent = outbox.parts[props.item.id]
   if (props.item.state === 'refused') return words.value.refusal[props.item.reason ?? ''] ?? w.refused(props.item.reason ?? '')
-  if (byOtherUser.value) return w.other
   if (lacksRoom(props.item)) return w.no_room
   if (account.disabled) return words.value.refusal.user_disabled
   if (props.item.state === 'held') return w.held
   return fractionSent !== undefined ? w.sending(Math.floor(fractionSent * 100)) : ''
 })
-const state = computed(() => (byOtherUser.value || account.disabled ? 'unreachable' : deliveryOf(props.item)))
+const state = computed(() => (account.disabled ? 'unreachable' : deliveryOf(props.item)))
 /** The item won't be sent unless the user retries it. */
 const stuck = computed(() => outbox.stays(props.item))
 </script>

@@ -2,24 +2,25 @@
 import { computed, ref } from 'vue'
 import { codeIn, useAccount } from './account'
 import { useAble } from './able'
+import { useEnded } from './ended'
 import { insideChatApp } from './enrol/app'
 import EnrolForm from './enrol/EnrolForm.vue'
 import LeaveApp from './enrol/LeaveApp.vue'
 import { enrolWords } from './enrol/words'
-import { useOutbox } from './outbox/store'
 import ShutOut from './ShutOut.vue'
 import TrustLink from './TrustLink.vue'
 import { words } from './words'
 
 // Shown until the phone is enrolled. It asks for an invitation, then who the user is.
 const account = useAccount()
-const outbox = useOutbox()
+const { left } = useEnded()
 const able = useAble()
 /**
  * Any trace of an earlier enrolment: a refusal such as phone_revoked, the duty room's stored telephone
- * number, or unsent items.
+ * number, or a call for help.
  */
-const wasEnrolled = computed(() => account.fault.startsWith('phone_') || !!account.duty || outbox.items.length > 0)
+const wasEnrolled = computed(() => account.fault.startsWith('phone_') || !!account.duty
+  || !!left.refusedAt || left.calls.length > 0)
 const inChatApp = ref(insideChatApp())
 const fault = computed(() => account.fault && (enrolWords.value.fault[account.fault]
   ?? words.value.enrol_fault[account.fault] ?? words.value.enrol_other(account.fault)))
@@ -47,6 +48,6 @@ function paste(e: Event) {
     </EnrolForm>
     <p v-if="able.limits.includes('certificate')" class="warn">{{ words.limit.certificate }}</p>
     <TrustLink />
-    <p v-if="outbox.written.length">{{ words.enrol.kept(outbox.written.length) }}</p>
+    <p v-if="left.deleted" data-testid="enrol-deleted">{{ words.enrol.deleted(left.deleted) }}</p>
   </div>
 </template>

@@ -14,8 +14,9 @@ const [account, ended, outbox] = [useAccount(), useEnded(), useOutbox()]
 const text = computed(() => {
   const w = words.value.alarm
   const presses = outbox.items.filter((i) => i.task.kind === 'alert' && i.state !== 'held')
-  if (ended.caller && presses.some((i) => i.state === 'waiting')) return w.waits
-  if (presses.some((i) => i.at >= (ended.raisedAt ?? 0))) return alertWords.value.nobody + alertWords.value.call
+  if (ended.left.calls.some((c) => c.key) || (ended.caller && presses.some((i) => i.state === 'waiting'))) return w.waits
+  const failures = [ended.left.refusedAt, ...presses.map((i) => i.at)]
+  if (failures.some((at) => at && at >= (ended.raisedAt ?? 0))) return alertWords.value.nobody + alertWords.value.call
   if (ended.raisedAt) return w.ended_sent(stamp(ended.raisedAt).slice(0, -3))
   return ended.caller ? w.ended : w.shut_out
 })

@@ -18,7 +18,11 @@ import { insideChatApp } from './enrol/app'
 export interface Phone {
   id: ID; secret: string; user: string; unit: Num; name: string; group?: Num; invited?: string; formerly?: Num[]
 }
-const PHONE_KEY = 'guantong.phone'
+export const PHONE_KEY = 'guantong.phone'
+export function storedPhone(): Phone | undefined {
+  const stored = remembered<Partial<Phone>>(PHONE_KEY, {})
+  return stored.secret ? stored as Phone : undefined
+}
 /** The enrolment that the site has ended. Its secret still raises an unverified alert. */
 const FORMER_KEY = 'guantong.former_phone'
 /** Set until a new phone listens to its groups. An order may have turned one of them on before. */
@@ -46,8 +50,9 @@ export const codeIn = (text: string): string => /(?:#|^\s*)([\w-]{6,})\s*$/.exec
 /** Whose phone this is. It is enrolled once by an invitation and logs in by itself from then on. */
 export const useAccount = defineStore('account', () => {
   const session = useSession()
-  const stored = remembered<Partial<Phone>>(PHONE_KEY, {})
-  const phone = ref<Phone | undefined>(stored.secret ? stored as Phone : undefined)
+  const phone = ref(storedPhone())
+  /** The user that the same person has enrolled as anew. Their unsent items go on under that name. */
+  const heir = ref<string>()
   const ended = remembered<Partial<Phone>>(FORMER_KEY, {})
   const former = ref<Phone | undefined>(ended.secret ? ended as Phone : undefined)
   function keepFormer(p: Phone | undefined): void {
@@ -109,7 +114,8 @@ export const useAccount = defineStore('account', () => {
     const replaces = earlier && { id: earlier.id, secret: earlier.secret }
     const keptGroup = earlier && Number(useFloor().selected[0])
     const fresh = await post<Phone>('/phones', { code, ...who, replaces }, request)
-    if (phone.value) { quit(); await nextTick() } // the page wipes the last user's data first
+    const staysOwner = phone.value && (samePerson || fresh.user === phone.value.user)
+    if (phone.value) { quit(staysOwner ? fresh.user : undefined); await nextTick() } // the last user's data goes first
     localStorage.setItem(NEW_PHONE_KEY, '')
     const formerly = earlier && [...earlier.formerly ?? [], earlier.unit]
     keep({ ...fresh, invited: code.slice(-CODE_SUFFIX_LENGTH), formerly, group: keptGroup || fresh.group })
@@ -152,9 +158,11 @@ export const useAccount = defineStore('account', () => {
     renewedAt = Date.now()
     void enter()
   })
-  /** Removes the phone's identity and logs out. Unsent items stay in the outbox. */
-  function forgetEnrolment(why = ''): void {
+  /** Removes the phone's identity and logs out. wipe.ts then deletes the user's data. */
+  function forgetEnrolment(why = '', nextUser?: string): void {
     retry.stop()
+    drafts.dropAll()
+    heir.value = nextUser
     localStorage.removeItem(PHONE_KEY)
     keepFormer(why ? phone.value : undefined)
     phone.value = undefined
@@ -163,14 +171,13 @@ export const useAccount = defineStore('account', () => {
     localStorage.setItem(ENDED_KEY, why)
     session.out(why)
   }
-  /** Ends the enrolment at the user's wish. Tells the site if possible, so that no order waits for this phone. */
-  function quit(): void {
+  /** Ends the enrolment at the user's wish. Tells the site if possible, so that it no longer counts on this phone. */
+  function quit(nextUser?: string): void {
     if (phone.value) void del(`/phones/${phone.value.id}`).catch(() => undefined)
-    drafts.dropAll()
-    forgetEnrolment()
+    forgetEnrolment('', nextUser)
   }
   return {
-    phone, former, invitation, fault, switching, entering, disabled, duty, unit,
+    phone, former, heir, invitation, fault, switching, entering, disabled, duty, unit,
     open, invite, decline, leaveInvitation, enrol, fail, enter, quit,
   }
 })

@@ -3,7 +3,7 @@ import { computed, ref, shallowReactive, shallowRef, watchEffect } from 'vue'
 import { stands } from '../groups/orders'
 import { hereSince, STANDS_MS, askInbox, waitingMessages } from '../record/inbox'
 import { isDutyRoom } from '../record/find'
-import { labelOf } from '../record/label'
+import { labelOf, pastName } from '../record/label'
 import { Resume } from '../record/resume'
 import { useLink } from '../session/link'
 import { now } from '../ui/time'
@@ -12,7 +12,7 @@ import { WireError, all, get, query } from '../wire/http'
 import { nodes } from '../wire/nodes'
 import type {
   Alert, Attendee, Burst, CallRecord, Conference, ConferenceInfo, Event, Fix, Group, ID, List, Message, NamedMatter, Num,
-  OwnNotice, PersonStatus, Receipt, RollCall, Site, SiteInfo, SiteName, Status, Unit,
+  OwnNotice, PastNames, PersonStatus, Receipt, RollCall, Site, SiteInfo, SiteName, Status, Unit,
 } from '../wire/types'
 import { followUnits } from './names'
 import { notAsked, type OpenList } from './open'
@@ -90,13 +90,14 @@ export const useFeed = defineStore('feed', () => {
   const came = shallowReactive(new Map<ID, { at: number }>())
   /** Holds events back until the lists are loaded. Most of the site's events aren't for this phone. */
   const sequencer = new Resume(-1, true)
-  const needUnit = followUnits(units, saveSoon)
+  const pastNames = shallowReactive(new Map<Num, PastNames>())
+  const needUnit = followUnits(units, pastNames, saveSoon)
   const tables = {
     group: groups, unit: units, fix: fixes, message: messages, alert: alerts, roll_call: orders, burst: bursts, conference: conferences, receipt: receipts,
     own_notice: notices, site_name: siteNames, joined_at: joinedAt, former_group: formerGroups,
-    attendee: attendance, call: calls, person_status: statuses, came, own_matter: matters,
+    attendee: attendance, call: calls, person_status: statuses, came, own_matter: matters, past_names: pastNames,
   } as Record<string, Map<string | number, unknown>>
-  const keyedByNumber = ['group', 'unit', 'fix', 'person_status']
+  const keyedByNumber = ['group', 'unit', 'fix', 'person_status', 'past_names']
   const watchers: ((ev: Event) => void)[] = []
   const watch = (f: (ev: Event) => void): void => { watchers.push(f) }
   let user = ''
@@ -369,6 +370,7 @@ export const useFeed = defineStore('feed', () => {
   async function wipe(): Promise<void> {
     clear()
     heard.clear()
+    dropped.value = { alerts: [], messages: [] }
     user = ''
     await storage.write(STORAGE_KEY, undefined).catch(() => undefined)
   }
@@ -397,17 +399,18 @@ export const useFeed = defineStore('feed', () => {
       if (site && unit && !siteNames.has(site) && !sitesAsked.has(site)) void loadSiteName(site)
     }
   })
-  /** A sender's name, with their site unless it is ours. Every site has a 值班员 (duty officer). */
-  function senderOf(from: Num | undefined): string {
+  /** A sender's name at a moment, with their site unless it is ours. Every site has a 值班员 (duty officer). */
+  function senderOf(from: Num | undefined, at = Infinity): string {
+    const name = pastName(pastNames.get(from ?? 0), at) ?? nameOf(from)
     const site = otherSite(from ?? 0, unit)
-    if (!from || !site) return nameOf(from)
-    return `${siteNames.get(site) ?? words.value.urgent.other_site} ${isDutyRoom(from) ? words.value.chat.duty_room : nameOf(from)}`
+    if (!from || !site) return name
+    return `${siteNames.get(site) ?? words.value.urgent.other_site} ${isDutyRoom(from) ? words.value.chat.duty_room : name}`
   }
 
   return {
     groups, units, fixes, messages, alerts, orders, notices, bursts, receipts, heard, since, joinedAt, loaded, exercise, list,
     conferences, conferenceGroups, attendance, calls, statuses, formerGroups, came, siteNames, site: ownSite,
-    matters, saveSoon, inbox, loadInbox, loadCallers, loadFixes, loadConference,
+    matters, pastNames, saveSoon, inbox, loadInbox, loadCallers, loadFixes, loadConference,
     recording, incarnation, dropped, watch, open, save, after, hear, nameOf, senderOf, exerciseOver, wipe, loadGroups, loadSaid,
   }
 })

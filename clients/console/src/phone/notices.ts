@@ -56,10 +56,17 @@ export const useNotices = defineStore('notices', () => {
     await worker?.pushManager?.getSubscription().then((s) => s?.unsubscribe()).catch(() => undefined)
   }
 
+  /** Also takes back the notifications that the phone still shows. */
+  async function wipe(): Promise<void> {
+    await turnOff()
+    const worker = await navigator.serviceWorker?.getRegistration('/m').catch(() => undefined)
+    for (const shown of await worker?.getNotifications?.().catch(() => undefined) ?? []) shown.close()
+  }
+
   /** The server pushes nothing to a page that is connected, so a hidden page shows the notification itself. */
   async function show(id: string, title: string, body: string): Promise<void> {
     if (!wanted() || document.visibilityState === 'visible') return
     await (await navigator.serviceWorker.ready).showNotification(title, { body, tag: id, icon: '/m-icon-192.png', requireInteraction: true })
   }
-  return { state, turnOn, turnOff, show }
+  return { state, turnOn, turnOff, wipe, show }
 })

@@ -24,7 +24,8 @@ export const zh = {
   tabs: { talk: '对讲', write: '消息', report: '报灾', team: '队友', film: '拍照', more: '更多' },
   enrol: {
     title: '登记这部手机', again: '收到新的邀请。点这里改用新的登记', hint: '登记后，这部手机就是一部对讲机，不用记密码。', name: '您的姓名', name_hint: '如：张伟', go: '开始使用', busy: '正在登记…',
-    scan: '请用手机相机扫描调度员给的二维码。', paste: '也可以粘贴邀请链接', kept: (n: number) => `手机里还有 ${n} 条未发出的内容，登记后可以发送。`,
+    scan: '请用手机相机扫描调度员给的二维码。', paste: '也可以粘贴邀请链接',
+    deleted: (n: number) => `${n} 条未发出的内容已删除。其中的求救仍会发给值班室。`,
   },
   enrol_fault: {
     invitation_unknown: '邀请无效。请向调度员索取新的二维码。', invitation_used_up: '这个二维码的名额已用完。请向调度员索取新的。', invitation_over: '这个二维码已过期。请向调度员索取新的。',
@@ -153,7 +154,7 @@ export const zh = {
     waits: (n: number) => `${n} 条待发送`, all: '全部已发出', title: '待发送', hint: '都已存在手机里，有网络时自动发送，每条只发一次。发完之前请不要清除浏览器数据。本页关闭时不会发送，再次打开后继续。',
     at_server: (n: number) => `${n} 条暂存`,
     sending: (p: number) => `正在发送 ${p}%`, held: '暂存在服务器，值班员可能还看不到。急事请讲话或打电话',
-    refused: (why: string) => `服务器没有接受（${why}）`, other: '以前的登记所写，尚未发送',
+    refused: (why: string) => `服务器没有接受（${why}）`,
     no_room: '服务器磁盘已满', tried_again: '还没有人收到，稍后自动重发。情况紧急请按住“紧急”键，或打电话：',
     again: '重新发送', stuck: (n: number) => `${n} 条没有发出`, stays: '这一条不会自动发送。情况紧急请打电话：',
     kinds: {
@@ -199,7 +200,7 @@ export const zh = {
   more: {
     look: '外观', system: '跟随手机', light: '白天', dark: '夜间', language: 'English', place: '向站点报告我的位置', limits: '这部手机不能做的',
     thrift: '语音流量', thrifts: { auto: '自动', thin: '节省', least: '最省' }, thrift_hint: '声音断断续续或用卫星上网时选“最省”：音质差一些，延迟大一些。',
-    leave: '停用这部手机', leave_sure: '停用后须重新扫码登记。未发出的内容会留在手机里。确定停用？',
+    leave: '停用这部手机', leave_sure: '停用后须重新扫码登记。消息、草稿和未发出的内容都会从手机里删除。确定停用？',
     install_hint: '本页没有网络也能打开。可以在浏览器菜单里选“添加到主屏幕”；iPhone 从主屏幕打开后须重新登记。', fresh: '新版本已就绪，下次打开时启用',
     unit: (name: string, n: string) => `${name}（${n}）`,
   },
@@ -221,7 +222,7 @@ export const en: typeof zh = {
     hint: 'From then on this phone is a radio. There is no password to remember.', name: 'Your name', name_hint: 'Zhang Wei',
     go: 'Start', busy: 'Enrolling…',
     scan: 'Scan the QR code from your dispatcher with the phone’s camera.', paste: 'Or paste the link here',
-    kept: (n) => `This phone holds ${counted(n, 'unsent item')}, to be sent once it is enrolled.`,
+    deleted: (n) => `Deleted: ${counted(n, 'unsent item')}. A call for help among them still goes to the duty room.`,
   },
   enrol_fault: {
     invitation_unknown: 'This invitation is not valid. Ask the dispatcher for a new code.',
@@ -387,7 +388,7 @@ export const en: typeof zh = {
     hint: 'All of this is kept on the phone. It goes by itself when there is a network, each once. Don’t clear the browser’s data before. Nothing goes while this page is closed; it goes on when you open it again.',
     sending: (p) => `Sending ${p}%`, held: 'held at the server, maybe unseen: if it is urgent, talk or telephone',
     refused: (why) => `refused by the server (${why})`,
-    other: 'Written before this phone was enrolled anew', again: 'Send again', stuck: (n) => `${n} not sent`,
+    again: 'Send again', stuck: (n) => `${n} not sent`,
     no_room: 'the server’s disk is full',
     tried_again: 'Nobody has it yet; it will be tried again. If it is urgent, hold the emergency key, or telephone:',
     stays: 'This won’t go by itself. If it is urgent, telephone:',
@@ -450,7 +451,7 @@ export const en: typeof zh = {
     place: 'Share my location', limits: 'What this phone can’t do',
     thrift: 'Voice data use', thrifts: { auto: 'Automatic', thin: 'Less', least: 'Least' },
     thrift_hint: 'Choose “Least” if speech breaks up, or by satellite. It sounds rougher and comes later.',
-    leave: 'Stop using this phone', leave_sure: 'You will need a new code. What was not sent stays on the phone. Stop?',
+    leave: 'Stop using this phone', leave_sure: 'You will need a new code. Messages, drafts and unsent items are deleted. Stop?',
     install_hint: 'This page also opens without a network. The browser’s menu can add it to the home screen; there an iPhone has to enrol again.',
     fresh: 'A new version is ready and starts next time', unit: (name, n) => `${name} (${n})`,
   },

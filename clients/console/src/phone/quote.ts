@@ -14,5 +14,5 @@ export function quoteLater(l: LaterText, shownTo: Num[]): string {
   const to = m?.to ?? (list ? groupsOf(list) : [])
   const groups = l.groups ?? to.filter((n) => feed.groups.has(n)).map(feed.nameOf).join('、')
   const label = groups && groups !== groupNames(shownTo).join('、') ? `〔${groups}〕` : ''
-  return label + readable(l.text, feed.nameOf) + (m ? `（${feed.senderOf(m.from)}）` : '')
+  return label + readable(l.text, feed.nameOf) + (m ? `（${feed.senderOf(m.from, m.at)}）` : '')
 }

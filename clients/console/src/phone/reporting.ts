@@ -123,7 +123,7 @@ export const useReporting = defineStore('reporting', () => {
     sending = false
     return !!report
   }
-  /** A revoked phone keeps no copy of the record. */
-  async function wipe(): Promise<void> { sent.value = []; await persist() }
+  /** A revoked phone keeps neither sent reports nor the photos of an unsent one. */
+  async function wipe(): Promise<void> { sent.value = []; await Promise.all([persist(), setPhotos([])]) }
   return { draft, photos, kinds, kind, sent, full, counted, ready, refresh, setPhotos, addPhotos, follow, clear, send, wipe }
 })

@@ -11,11 +11,9 @@ import { keepAwake } from './awake'
 import { reportBattery } from './battery'
 import { usePhoneConference } from './calls/conference'
 import { useLine } from './calls/line'
-import { useEnded } from './ended'
 import { useFeed } from './feed'
 import { useFilm } from './film'
 import { useKeys } from './keys'
-import { wipeKept } from './map/kept'
 import { useInbox } from './inbox'
 import { useMembership } from './membership'
 import { followNodes } from './nodes'
@@ -30,6 +28,7 @@ import { repeatAfterRestore } from './restored'
 import { useTabs } from './tabs'
 import { talkBack } from './talkback'
 import { network, width } from './width'
+import { wipeAfterOwner } from './wipe'
 
 /** Starts all that a phone's page does, and starts it anew when its session or its phone changes. */
 export function run(): void {
@@ -42,7 +41,7 @@ export function run(): void {
   useReporting()
   useLine()
   useOfflineTalk()
-  useEnded()
+  wipeAfterOwner()
   const tabs = useTabs()
   talkBack()
   void reportBattery()
@@ -99,16 +98,10 @@ function fallSilent(): void {
   usePhoneConference().leave()
 }
 
-/** Stops everything and wipes the site's data when the phone's enrolment ends. */
+/** Stops everything when the phone's enrolment ends. */
 function shutDown(): void {
   fallSilent()
-  void wipeKept()
   void keepAwake(false)
-  void useNotices().turnOff()
-  useFloor().emergencyTalks.clear()
-  if (!useAccount().former) void useOutbox().refuseAlerts('phone_revoked')
-  void useFeed().wipe()
-  void useReporting().wipe()
 }
 
 const offlineIdentity = (p: Phone): Me =>

@@ -127,7 +127,7 @@ async function confirm() {
         v-slot="{ row: m }" icon="pen" level="warn" :title="$t('handover.unsigned', { n: incomingUnsigned.length })" :rows="incomingUnsigned"
         :none="checking ? '…' : $t('handover.no_unsigned')"
       >
-        {{ stamp(m.at) }} · {{ record.nameOf(m.from) }}：{{ textOf(m) || $t('messages.files') }}
+        {{ stamp(m.at) }} · {{ record.nameAt(m.from, m.at) }}：{{ textOf(m) || $t('messages.files') }}
       </HandoverPart>
       <HandoverPart
         v-if="outgoingUnconfirmed.length" v-slot="{ row: m }" icon="pen" level="warn"

@@ -4,7 +4,7 @@ import { all, get, query } from '../wire/http'
 import type {
   Alert, Attendee, Burst, CallRecord, Carriage, Conference, Content, Edits, FormerName, Event, Extension, Fix, Group, GroupRequest,
   Handover, ID, Layer, List, Lost, Member, Message, Minute, Num, Overlay, Patch, Person, Position, Receipt, RollCall,
-  PersonStatus, Site, SiteState, StoredMatter, Unit, User,
+  PastNames, PersonStatus, Site, SiteState, StoredMatter, Unit, User,
 } from '../wire/types'
 import { i18n } from '../i18n'
 import { useSession } from '../session/store'
@@ -13,7 +13,7 @@ import { overtakingAlerts } from './behind'
 import { DirectoryChanges } from './directory'
 import { fullNumber, inBook, isAwayFrom, isDutyRoom, siteOf } from './find'
 import { STANDS_MS, askInbox, isTakenAtDesk, waitingMessages, waitsForReader } from './inbox'
-import { labelOf } from './label'
+import { labelOf, pastName } from './label'
 import { LOAD_AGAIN_MS, failures as runJobs, mayPass as isTransient, type Failure, type Job } from './jobs'
 import { Resume } from './resume'
 
@@ -82,12 +82,16 @@ export const useRecord = defineStore('record', () => {
   const { behind, admit } = overtakingAlerts(alerts, (ev) => directory.take(ev))
   const watchers: ((ev: Event) => void)[] = []
 
+  const pastNames = shallowReactive(new Map<Num, PastNames>())
   const tables: Record<string, Map<string | number, unknown>> = {
     group: groups, unit: units, user: users, extension: extensions, position: positions, member: members, patch: patches,
     alert: alerts, message: messages, burst: bursts, call: calls, roll_call: rollcalls, conference: conferences, attendee: attendees, minute: minutes,
-    content: contents, overlay: overlays, request: requests, fix: fixes, layer: layers, lost, person_status: statuses,
+    content: contents, overlay: overlays, request: requests, fix: fixes, layer: layers, lost,
+    past_names: pastNames, person_status: statuses,
   }
-  const keyedByNumber = new Set(['group', 'overlay', 'unit', 'extension', 'position', 'fix', 'lost', 'person_status'])
+  const keyedByNumber = new Set([
+    'group', 'overlay', 'unit', 'extension', 'position', 'fix', 'lost', 'person_status', 'past_names',
+  ])
   const keyOf = (type: string, key: string) => (keyedByNumber.has(type) ? Number(key) : key)
 
   /** The last names of groups and people that are gone. Records still refer to them. */
@@ -211,6 +215,8 @@ export const useRecord = defineStore('record', () => {
       refusable(() => loadList<RollCall>('/roll-calls?limit=20', (v) => rollcalls.set(v.id, v), 20)),
       refusable(() => loadList<Content>('/contents', (v) => contents.set(v.hash, v))),
       refusable(() => loadList<FormerName>('/former-names', (v) => formerNames.set(v.number, v.name))),
+      // A server of release 0.4 has no such list.
+      loadList<PastNames>('/past-names', (v) => pastNames.set(v.unit, v)).catch(() => undefined),
       refusable(() => loadList<Layer>('/layers', (v) => layers.set(v.id, v))),
       needed(() => loadList<Unit>('/units', (v) => units.set(v.number, v))),
       refusable(() => loadList<Fix>('/fixes', (v) => fixes.set(v.unit, v))),
@@ -373,6 +379,11 @@ export const useRecord = defineStore('record', () => {
     return groups.get(n)?.name ?? labelOf(units.get(currentNumber(n)) ?? units.get(n))
       ?? positions.get(n)?.name ?? formerNames.get(n) ?? dutyRoomName(n) ?? String(n)
   }
+  /** The name that a number had at a moment. Records of the past use this. */
+  const nameAt = (n: Num | undefined, at: number): string =>
+    pastName(pastNames.get(currentNumber(n ?? 0)), at) ?? nameOf(n)
+  const personAt = (user: string | undefined, at: number): string =>
+    pastName(pastNames.get(people.get(user ?? '') ?? 0), at) ?? personOf(user)
   /** nameOf for thousands of units at once. It depends on the tables as a whole, not on each entry. */
   function naming(): (n: Num) => string {
     // Reading `size` makes Vue track each table. toRaw keeps it from tracking every look-up.
@@ -421,7 +432,7 @@ export const useRecord = defineStore('record', () => {
     contents, carriages, overlays, requests, shared, loaded, emptyings, failed, behind, groupList, watched, currentNumber, isGone,
     everybody, unitList, positionList, connect, after, watch, clear, load, personOf, people, fixes, layers, lost, loadBursts,
     loadMembers, needMembers, needNames, unnamed, userAt, learnNames, ownUnits, homeOf, issuerOf,
-    loadMessages, loadOwnMessages, loadReceipts, nameOf, naming, patchOf, offeredUnits,
+    loadMessages, loadOwnMessages, loadReceipts, nameOf, nameAt, personAt, naming, patchOf, offeredUnits,
   }
 })
 

@@ -1041,6 +1041,7 @@ export interface EnrolledPhone {
   personal?: boolean
   claim?: Num
   waits?: boolean
+  owner_stays?: boolean
 }
 
 /** state.Entry */
@@ -1218,6 +1219,7 @@ export interface EventObjects {
   notice_progress: NoticeProgress
   overlay: Overlay
   own_notice: OwnNotice
+  past_names: PastNames
   patch: Patch
   peer: Peer
   person_status: PersonStatus
@@ -2927,6 +2929,18 @@ export interface PartnerRequest {
   kind: PartnerKind
   invitation?: string
   addresses?: string[]
+}
+
+/** state.PastName */
+export interface PastName {
+  name: string
+  until: number
+}
+
+/** state.PastNames */
+export interface PastNames {
+  unit: Num
+  names: PastName[]
 }
 
 /** state.Patch */

@@ -52,7 +52,7 @@ it('leaves a node that falls silent while it waits', async () => {
 
 it('asks once for the names that it lacks', async () => {
   const [[ws], units] = [sockets, new Map<number, Unit>()]
-  const need = followUnits(units, () => undefined)
+  const need = followUnits(units, new Map(), () => undefined)
   ws.say(welcome)
   ws.say({ t: 'units', units: [{ number: 10001, name: '值班员' }] })
   for (const n of [10001, 10002, 10003, 10002]) need(n)

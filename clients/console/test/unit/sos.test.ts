@@ -14,6 +14,7 @@ import { useOutbox } from '../../src/phone/outbox/store'
 import { progressOf } from '../../src/phone/progress'
 import { useReporting } from '../../src/phone/reporting'
 import { repeatAfterRestore } from '../../src/phone/restored'
+import { wipeAfterOwner } from '../../src/phone/wipe'
 import { useRecord } from '../../src/record/store'
 import { useSession } from '../../src/session/store'
 import { useSettings } from '../../src/ui/settings'
@@ -81,6 +82,7 @@ it('calls for help from a revoked phone, by its key and by a text, until the sit
   const [account, outbox] = [useAccount(), useOutbox()]
   account.phone = { id: ID, secret: 's', user: 'li', unit: 10001, name: '李' }
   outbox.use(memory(), () => Promise.resolve('gone'))
+  wipeAfterOwner()
   await outbox.write({ kind: 'message', to: [], text: '老人被困', precedence: 'routine', files: 0, fit: false })
   await outbox.write({ kind: 'alert' })
   vi.useFakeTimers()
@@ -89,7 +91,7 @@ it('calls for help from a revoked phone, by its key and by a text, until the sit
   await vi.advanceTimersByTimeAsync(5000)
   expect(calls.map((c) => [c.secret, c.key, c.text])).toEqual([['s', true, undefined], ['s', true, undefined], ['s', false, '老人被困']])
   expect(at('sos-refused').textContent).toMatch(/送到服务器.*收不到回复.*110/s)
-  expect([account.phone, outbox.items.length, at('emergency').tagName]).toEqual([undefined, 1, 'BUTTON'])
+  expect([account.phone, outbox.items.length, at('emergency').tagName]).toEqual([undefined, 0, 'BUTTON'])
   hide()
 })
 

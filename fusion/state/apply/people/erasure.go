@@ -15,6 +15,7 @@ func erasePerson(c *apply.Change, k state.NumberKey) error {
 	n := k.Number
 	defer func() { c.Target = n.String() }()
 	c.Rules.On.PersonErased.Run(c, n)
+	c.DropPastNames(n)
 	u, there := kv.Get[state.Unit](c, table.Unit.Of(n))
 	if !there && kv.Has(c, table.Retired.Of(n)) {
 		if kv.Has(c, state.FormerOwnerKey(n)) {

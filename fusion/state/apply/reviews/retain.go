@@ -4,8 +4,6 @@ import (
 	"math"
 
 	"github.com/guantong-net/guantong/fusion"
-	"github.com/guantong-net/guantong/fusion/relay/op"
-	"github.com/guantong-net/guantong/fusion/relay/tree"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/apply"
 	"github.com/guantong-net/guantong/fusion/state/kv"
@@ -13,16 +11,17 @@ import (
 )
 
 // This file deletes the copies of other sites' timelines that we have gathered, and our own answers. They go when
-// they expire, and when a person is erased at the site that they describe, since they may contain the name.
+// they expire, and when a site of release 0.4 erases a person, since it doesn't say whom.
 
 func retainTimelines(c *apply.Change, x state.ExpireChange, limit *int) error {
 	retainOwedTimelines(c, x.Now, limit)
 	sweepErasedCopies(c, x.Now, limit)
 	for _, id := range timelinesWithOldCopies(c, x) {
 		if !retainCopies(c, id, x, limit) {
-			break
+			return nil
 		}
 	}
+	forgetErasedPeople(c, x, limit)
 	return nil
 }
 
@@ -51,7 +50,8 @@ func retainCopies(c *apply.Change, timeline fusion.ID, x state.ExpireChange, lim
 }
 
 func timelinesAreDue(r kv.Source, x state.ExpireChange) (due bool) {
-	due = kv.Any(r, state.ErasuresKey()) || len(outdatedOwedTimelines(r, x.Now, 1)) > 0
+	due = kv.Any(r, state.ErasuresKey()) || len(outdatedOwedTimelines(r, x.Now, 1)) > 0 ||
+		len(outdatedErasedPeople(r, x)) > 0
 	for _, id := range timelinesWithOldCopies(r, x) {
 		kv.Each(r, state.GatheringsKey(id), nil, kv.Ascending, func(_ kv.Key, g state.Gathering) bool {
 			due = due || g.Copy.Expired(r, x)
@@ -87,21 +87,7 @@ func oldestCopyKey(timeline fusion.ID) kv.Key { return table.Timeline.Named("c")
 // askersKey lists the sites that have ever asked for our timeline. They keep their copies if we move in the tree.
 func askersKey() kv.Key { return table.Timeline.Named("a") }
 
-// eraseFromTimelines has our own timeline's copies deleted after a person's erasure: our answers here, and the
-// copies at the sites above and at all that have ever asked.
-func eraseFromTimelines(c *apply.Change) {
-	self := c.Self().Number
-	noteErasure(c, self)
-	holders := tree.SetOf(state.TreeOf(c).Above(self)...)
-	for _, k := range kv.Keys(c, askersKey(), kv.NoLimit) {
-		holders.Add(k.LastSite())
-	}
-	// The op has the form of an answer to no question, so a release that doesn't know of erasures ignores it.
-	for site := range holders.And(state.TreeOf(c).Members).All() {
-		sendTimelineOp(c, op.TimelineSent, fusion.Routine, state.TimelineAnswer{Asker: site, Failure: state.CopyErased}, site)
-	}
-}
-
+// noteErasure has all copies dropped that an erasure at a site may concern.
 func noteErasure(c *apply.Change, site fusion.Site) {
 	if kv.Any(c, state.TimelinesKey()) || kv.Any(c, state.OwedTimelinesKey()) {
 		c.Save(state.ErasuresKey().Site(site), c.At())

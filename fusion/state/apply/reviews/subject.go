@@ -1,7 +1,6 @@
 package reviews
 
 import (
-	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/apply"
@@ -39,13 +38,14 @@ func Subject() apply.Subject {
 			op.ClockAsked:    apply.OnOp[clockProbe]{Thin: op.Later, FromSite: takeClockQuestion},
 			op.ClockTold:     apply.OnOp[clockProbe]{Thin: op.Later, FromSite: takeClockAnswer},
 			op.TimelineAsked: apply.OnOp[state.TimelineQuestion]{Thin: op.Later, FromSite: takeTimelineQuestion},
+			op.PersonErased:  apply.OnOp[state.ErasedPerson]{Thin: op.Later, FromSite: takeErasedPerson},
 			op.TimelineSent: apply.OnOp[state.TimelineAnswer]{
 				Thin: op.Later, FromSite: takeTimeline, Files: timelineAnswerFiles,
 			},
 		},
 		Retention: apply.Expiry{Run: retainTimelines, Due: timelinesAreDue},
 		Hooks: func(on *apply.Hooks) {
-			on.PersonErased.Do(func(c *apply.Change, _ fusion.Number) { eraseFromTimelines(c) })
+			on.PersonErased.Do(eraseFromTimelines)
 		},
 	}
 }

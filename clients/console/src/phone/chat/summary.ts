@@ -8,7 +8,7 @@ export const seconds = (ms: number): string => `${Math.max(1, Math.round(ms / 10
 
 export function authorOf({ mine, message, burst, call }: Entry): string {
   if (mine) return words.value.write.me
-  return message ? useFeed().senderOf(message.from) : burst?.name ?? call?.from_name ?? ''
+  return message ? useFeed().senderOf(message.from, message.at) : burst?.name ?? call?.from_name ?? ''
 }
 
 /** An entry in words. */

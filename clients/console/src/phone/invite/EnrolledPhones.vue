@@ -7,7 +7,7 @@ import { usePeople } from '../../people/store'
 import { ask } from '../../ui/ask'
 import { attempt } from '../../ui/fault'
 import { day, stamp } from '../../ui/time'
-import type { ID, PhoneInvitation } from '../../wire/types'
+import type { EnrolledPhone, ID, PhoneInvitation } from '../../wire/types'
 import { useInvitations } from './store'
 
 /** Invitations that can still be used, and the phones that have enrolled. */
@@ -21,6 +21,7 @@ const whom = (i: PhoneInvitation) => (i.user ? record.personOf(i.user) : i.team 
 async function withdraw(i: PhoneInvitation) {
   if (await ask(t('invite.withdraw_sure', { whom: whom(i) }), t('invite.withdraw'), true)) await attempt(() => store.withdraw(i))
 }
+const inviteAgain = (p: EnrolledPhone) => attempt(async () => emit('show', await store.inviteAgain(p)))
 </script>
 
 <template>
@@ -39,12 +40,25 @@ async function withdraw(i: PhoneInvitation) {
       </tr></tbody></table>
     </template>
     <h3>{{ $t('invite.enrolled', { n: store.enrolled.length }) }}</h3>
-    <div class="scroll phones"><table><tbody><tr v-for="p in store.enrolled" :key="p.id" :data-testid="`phone-${p.id}`">
+    <div class="scroll phones"><table><tbody><tr v-for="p in [...store.lost, ...store.enrolled]" :key="p.id" :data-testid="`phone-${p.id}`">
       <td><b>{{ record.nameOf(p.unit) }}</b> <span class="num">{{ p.unit }}</span></td>
       <td class="dim">{{ p.team ? record.units.get(p.unit)?.org : p.name }}</td><td><StateOf :unit="p.unit" /></td>
-      <td class="dim">{{ $t('invite.since', { at: stamp(p.at) }) }}<template v-if="p.ends"> · {{ $t('invite.until', { at: day(p.ends) }) }}</template></td>
-      <td><button class="small danger" @click="attempt(() => store.revoke(p))">{{ $t('invite.revoke') }}</button></td>
-    </tr></tbody></table><p v-if="!store.enrolled.length" class="empty">{{ $t('invite.nobody') }}</p></div>
+      <td v-if="p.revoked" class="warn">{{ $t('invite.lost') }}</td>
+      <td v-else class="dim">{{ $t('invite.since', { at: stamp(p.at) }) }}<template v-if="p.ends"> · {{ $t('invite.until', { at: day(p.ends) }) }}</template></td>
+      <td>
+        <span class="row">
+          <button v-if="p.revoked" class="small primary" data-testid="phone-again" @click="inviteAgain(p)">
+            {{ $t('invite.again') }}
+          </button>
+          <button v-else class="small danger" data-testid="phone-revoke" @click="attempt(() => store.revoke(p))">
+            {{ $t('invite.revoke') }}
+          </button>
+          <button v-if="p.team" class="small" data-testid="owner-revoke" @click="attempt(() => store.revokeOwner(p))">
+            {{ $t('invite.revoke_owner') }}
+          </button>
+        </span>
+      </td>
+    </tr></tbody></table><p v-if="!store.enrolled.length && !store.lost.length" class="empty">{{ $t('invite.nobody') }}</p></div>
   </section>
 </template>
 

@@ -39,8 +39,8 @@ const mobilesOf = (p: EnrolledPhone) => people.contacts.get(claimed(p) || p.unit
           <button class="small" :disabled="busy" data-testid="vet-admit" @click="run(() => vetting.admit(p.unit))">
             {{ $t(p.claim ? 'vet.other' : 'vet.admit') }}
           </button>
-          <button class="small danger" :disabled="busy" data-testid="vet-revoke" @click="run(() => useInvitations().revoke(p))">
-            {{ $t('invite.revoke') }}
+          <button class="small danger" :disabled="busy" data-testid="vet-revoke" @click="run(() => useInvitations().revokeOwner(p))">
+            {{ $t('invite.revoke_owner') }}
           </button>
         </span>
       </td>

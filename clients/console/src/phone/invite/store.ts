@@ -22,7 +22,13 @@ export const useInvitations = defineStore('invitations', () => {
   const followers = ref(0)
   const mayInvite = computed(() => session.has('patch') || session.has('admin_users'))
   const open = computed(() => invitations.value.filter((i) => !i.revoked && i.ends > now.value && i.used < i.uses))
-  const enrolled = computed(() => phones.value.filter((p) => !p.revoked && (!p.ends || p.ends > now.value)))
+  const inTerm = computed(() => phones.value.filter((p) => !p.ends || p.ends > now.value))
+  const enrolled = computed(() => inTerm.value.filter((p) => !p.revoked))
+  /** The revoked phones of teams' members who have no other yet. */
+  const lost = computed(() => {
+    const owners = new Set(enrolled.value.map((p) => p.unit))
+    return inTerm.value.filter((p) => p.owner_stays && !owners.has(p.unit) && !useRecord().isGone(p.unit))
+  })
 
   async function load(): Promise<void> {
     [invitations.value, phones.value] = await Promise.all([
@@ -57,14 +63,29 @@ export const useInvitations = defineStore('invitations', () => {
     }
     return made[0].id
   }
-  /** Asks, revokes a phone, and offers to withdraw the code with which it could enrol again. */
+  /** Makes the code with which a phone's owner enrols another one. */
+  async function inviteAgain(p: EnrolledPhone): Promise<ID> {
+    return (await invite({ people: [p.unit], team: useRecord().nameOf(p.unit) })).id
+  }
+  /** Asks, and revokes a phone. Its owner stays. */
   async function revoke(p: EnrolledPhone): Promise<void> {
     const { t } = i18n.global
     if (!await ask(t('invite.revoke_sure', { whom: useRecord().nameOf(p.unit) }), t('invite.revoke'), true)) return
     await del(`/phones/${p.id}`)
     await load()
+  }
+  /** Asks, revokes a team's member, and offers to withdraw the code with which they could enrol again. */
+  async function revokeOwner(p: EnrolledPhone): Promise<void> {
+    const { t } = i18n.global
+    const whom = useRecord().nameOf(p.unit)
+    if (!await ask(t('invite.revoke_owner_sure', { whom }), t('invite.revoke_owner'), true)) return
+    await del(`/phones/owners/${p.id}`)
+    await load()
     const i = open.value.find((x) => x.id === p.invitation && !x.people)
     if (i && await ask(t('invite.withdraw_too', { whom: i.team ?? i.user }), t('invite.withdraw'), true)) await withdraw(i)
   }
-  return { invitations, phones, open, enrolled, mayInvite, follow, invite, invitePeople, withdraw, revoke }
+  return {
+    invitations, phones, open, enrolled, lost, mayInvite,
+    follow, invite, invitePeople, inviteAgain, withdraw, revoke, revokeOwner,
+  }
 })

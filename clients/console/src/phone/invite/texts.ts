@@ -18,7 +18,7 @@ export const zh = {
       invitation_taken: '已登记', invitation_over: '邀请已失效', user_disabled: '已删除或停用，没有个人码',
       right_missing: '有调度或管理权限，个人码须由安全管理员发放',
     },
-    withdraw_too: '已停用。但 {whom} 的二维码仍然有效，此人可以再次扫码加入。同时撤销这个邀请？已登记的其他手机不受影响。',
+    withdraw_too: '已移除。但 {whom} 的二维码仍然有效，此人可以再次扫码加入。同时撤销这个邀请？已登记的其他手机不受影响。',
     person_hint: '只给本人扫描：扫码的手机以此人身份登录，不需要密码。', code_of: '{whom} 的二维码',
     used_up: '名额已用完。需要时请再生成一个。', over: '这个二维码已失效。',
     local: '手机很可能打不开这个地址：它只在服务器本机有效。请管理员在配置中填写 console.announce 或 console.names。',
@@ -34,9 +34,11 @@ export const zh = {
     type: '不能扫码时，在浏览器中输入：', used: '已登记 {n} / {of}，{end} 前有效', address: '手机打不开时，换一个地址',
     another: '再邀请', open: '可用的邀请', show: '显示二维码', withdraw: '撤销邀请',
     withdraw_sure: '撤销给 {whom} 的邀请？已登记的手机不受影响。', enrolled: '已登记的手机（{n}）',
-    nobody: '还没有手机登记', since: '{at} 登记', until: '{at} 到期', revoke: '停用',
-    revoke_sure: '停用 {whom} 的这部手机？它会立即退出，须重新扫码才能使用。'
-      + '扫队伍二维码加入、又没有其他登录方式的人会一并停用，以后的撤离令和消息不再计入此人，请另行通知。',
+    nobody: '还没有手机登记', since: '{at} 登记', until: '{at} 到期', revoke: '停用手机',
+    revoke_sure: '停用 {whom} 的这部手机？它会立即退出，并删除手机里的内容。此人的号码、通话组和已报人数保留，可换手机登记。',
+    lost: '手机已停用，尚未换新', again: '新手机二维码', revoke_owner: '移除此人',
+    revoke_owner_sure: '移除 {whom}？此人的手机全部停用，并退出所有通话组，以后的撤离令和消息不再计入此人。'
+      + '只是手机丢失的，请改用“停用手机”。',
   },
   vet: {
     waiting: '{n} 部手机等待核实', open: '核实', inside: '已在组内', outside: '尚未入组，收不到组内的撤离令',
@@ -71,7 +73,7 @@ export const en: typeof zh = {
       invitation_taken: 'enrolled', invitation_over: 'the invitation has ended', user_disabled: 'deleted or disabled',
       right_missing: 'has rights, so only the security administrator sees the code',
     },
-    withdraw_too: 'Revoked. But this person can enrol again with the code of {whom}. Revoke that too? Other phones stay.',
+    withdraw_too: 'Removed. But this person can enrol again with the code of {whom}. Revoke that too? Other phones stay.',
     person_hint: 'For this person only: a phone that scans it logs in as this person, without a password.',
     code_of: 'QR code for {whom}', used_up: 'Everybody has enrolled. Make another code if you need one.',
     over: 'This code is no longer valid.',
@@ -93,8 +95,11 @@ export const en: typeof zh = {
     open: 'Open invitations', show: 'Show the QR code', withdraw: 'Revoke',
     withdraw_sure: 'Revoke the invitation for {whom}? Phones that have enrolled stay.',
     enrolled: 'Enrolled phones ({n})', nobody: 'No phone has enrolled yet', since: 'since {at}', until: 'until {at}',
-    revoke: 'Revoke', revoke_sure: 'Revoke this phone of {whom}? It is logged out at once and must scan a new code. '
-      + 'Somebody who has only a team’s code is revoked with it, and is left out of later orders and messages.',
+    revoke: 'Revoke phone', revoke_sure: 'Revoke this phone of {whom}? It is logged out at once, and deletes its data. '
+      + 'Its owner keeps number, groups and head counts, and can enrol another phone.',
+    lost: 'revoked, no new phone yet', again: 'Code for a new phone', revoke_owner: 'Remove person',
+    revoke_owner_sure: 'Remove {whom}? Their phones are revoked, they leave all groups, and later orders and messages '
+      + 'leave them out. If only the phone is lost, use “Revoke phone” instead.',
   },
   vet: {
     waiting: '{n} phone to verify | {n} phones to verify', open: 'Verify', inside: 'in the groups',

@@ -75,7 +75,7 @@ function mustFollow(item: Item, earlier: Item): boolean {
   return earlier.task.kind === 'safe' && ['message', 'status'].includes(item.task.kind)
 }
 
-/** The next item to send in a lane. Only items of the user `by` count: an earlier user's need a manual retry. */
+/** The next item to send in a lane. Only items of the user `by` count. */
 export function next(items: Item[], lane: Lane, by: string, skipped?: Set<ID>): Item | undefined {
   const awaitsReport = ({ task }: Item) =>
     task.kind === 'report_photo' && items.some((r) => r.id === task.report && r.state !== 'held')

@@ -54,8 +54,8 @@ export const useOutbox = defineStore('outbox', () => {
   const waiting = computed(() => written.value.filter((i) => i.state === 'waiting'))
   /** The items that the server has refused, or has no disk space for. */
   const stuck = computed(() => written.value.filter((i) => i.state === 'refused' || lacksRoom(i)))
-  /** Whether an item won't go by itself: it was refused, or written under another name. */
-  const stays = (i: Item): boolean => i.state === 'refused' || (!!session.name && i.by !== session.name)
+  /** Whether an item won't go by itself. */
+  const stays = (i: Item): boolean => i.state === 'refused'
 
   /** False if this browser keeps nothing once the page is closed. */
   const lasting = ref(true)
@@ -89,10 +89,19 @@ export const useOutbox = defineStore('outbox', () => {
     items.value = items.value.filter((i) => i.id !== id)
     delete parts.value[id]
   }
+  /** Like forget, but the item is gone at once, and an attempt that is under way can't store it again. */
+  async function discard(id: ID): Promise<void> {
+    items.value = items.value.filter((i) => i.id !== id)
+    await storage.drop(id)
+  }
+  const handOver = (item: Item, by: string): Promise<void> => update(item, { by }).then(kick)
+  const save = async (item: Item, files?: Kept[]): Promise<void> => {
+    if (items.value.some((i) => i.id === item.id)) await storage.put(item, files)
+  }
   async function update(item: Item, changes: Partial<Item>): Promise<void> {
     const updated = { ...item, ...changes }
     items.value = items.value.map((i) => (i.id === item.id ? updated : i))
-    await storage.put(updated)
+    await save(updated)
   }
 
   /** Withdraws an unsent item. Returns false if sending has already begun. */
@@ -101,14 +110,12 @@ export const useOutbox = defineStore('outbox', () => {
     await forget(id)
     return true
   }
-  /** Queues an item again that was refused or written by another user. A refused item needs a new ID. */
+  /** Queues an item again that was refused, under a new ID. */
   async function retry(item: Item): Promise<void> {
     const files = await storage.files(item)
-    const fresh: Item = {
-      ...item, id: item.state === 'refused' ? newID() : item.id, by: session.name || owner, state: 'waiting', reason: undefined, started: undefined,
-    }
+    const fresh: Item = { ...item, id: newID(), state: 'waiting', reason: undefined, started: undefined }
     await storage.put(fresh, files)
-    if (fresh.id !== item.id) await storage.drop(item.id)
+    await storage.drop(item.id)
     items.value = items.value.map((i) => (i.id === item.id ? fresh : i))
     // A report's photos refer to it by ID.
     for (const i of items.value) if (i.task.kind === 'report_photo' && i.task.report === item.id) await update(i, { task: { ...i.task, report: fresh.id } })
@@ -152,9 +159,10 @@ export const useOutbox = defineStore('outbox', () => {
     inFlight.add(item.id)
     try {
       if (!item.started) await update(item, { started: Date.now() })
-      const current = items.value.find((i) => i.id === item.id)!
+      const current = items.value.find((i) => i.id === item.id)
+      if (!current) return 'went' // it was discarded meanwhile
       const files = lane === 'files' ? await storage.files(current) : []
-      const delivery = await sendItem(current, files, (part) => { parts.value[current.id] = part }, (smaller) => storage.put(current, smaller))
+      const delivery = await sendItem(current, files, (part) => { parts.value[current.id] = part }, (smaller) => save(current, smaller))
       failures[lane] = 0
       // 'held': only one node has stored the item, so the phone keeps it until the site has accepted it.
       if (delivery === 'held') await hold(current)
@@ -200,6 +208,6 @@ export const useOutbox = defineStore('outbox', () => {
   function use(other: Shelf, by: typeof carry): void { storage = spilling(other); sendItem = by }
   return {
     items: shown, kept: items, loaded, lasting, parts, written, waiting, stuck, stays,
-    load, write, own, recall, retry, forget, arrived, refuseAlerts, kick, laneOf, use,
+    load, write, own, recall, retry, forget, discard, handOver, arrived, refuseAlerts, kick, laneOf, use,
   }
 })

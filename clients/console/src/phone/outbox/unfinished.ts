@@ -18,7 +18,7 @@ export class UnfinishedNote {
 
   async keep(copies: Num[][], soFar: () => Promise<Kept>): Promise<void> {
     const file = await soFar()
-    if (this.dropped) return
+    if (this.dropped || this.origin.phone !== useAccount().phone?.id) return
     saved.set(this, { ...this.origin, copies, file })
     await store()
   }
@@ -39,4 +39,9 @@ export async function sendUnfinishedNotes(): Promise<void> {
     }
   }
   if (left.length) await store()
+}
+
+export async function dropUnfinishedNotes(): Promise<void> {
+  for (const note of [...saved.keys()]) note.drop()
+  await store()
 }

@@ -105,7 +105,7 @@ export async function identity(c: Checks, { site, browser, desk }: Night): Promi
     expect(!(await p.id('thread').innerText()).includes('登记以前'), 'an earlier message')
 
     await id('invite-open').click()
-    await id(`phone-${(await p.enrolment()).id}`).filter({ hasText: '路人（自报）' }).getByRole('button').click()
+    await id(`phone-${(await p.enrolment()).id}`).filter({ hasText: '路人（自报）' }).getByTestId('owner-revoke').click()
     await id('ask-yes').click()
     await desk.getByText('同时撤销这个邀请').waitFor()
     await Promise.all([desk.waitForResponse((r) => r.request().method() === 'DELETE'), id('ask-yes').click()])

@@ -1,0 +1,102 @@
+import { createPinia, setActivePinia } from 'pinia'
+import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { useAccount, type Phone } from '../../src/phone/account'
+import EnrolView from '../../src/phone/EnrolView.vue'
+import { useFeed } from '../../src/phone/feed'
+import type { Task } from '../../src/phone/outbox/item'
+import { memory, note } from '../../src/phone/outbox/shelf'
+import { useOutbox } from '../../src/phone/outbox/store'
+import { useReporting } from '../../src/phone/reporting'
+import { wipeAfterOwner } from '../../src/phone/wipe'
+import { useDrafts } from '../../src/ui/drafts'
+import { useSettings } from '../../src/ui/settings'
+import { at, show } from './page'
+
+const wang: Phone = { id: 'a', secret: 'wang’s', user: 'phone.500', unit: 10500, name: '王芳' }
+const li: Phone = { id: 'b', secret: 'li’s', user: 'phone.501', unit: 10501, name: '李强' }
+const text = (words: string): Task => ({ kind: 'message', to: [10002], text: words, precedence: 'routine', files: 0, fit: false })
+const json = (body: unknown, status = 200) => Promise.resolve(new Response(JSON.stringify(body), { status }))
+let calls: { secret: string; key: boolean; text?: string }[]
+let hearsCalls: boolean
+let disk = memory()
+const notes = new Map<string, unknown>()
+
+function openPage() {
+  setActivePinia(createPinia())
+  useSettings().locale = 'zh-CN'
+  const [account, outbox] = [useAccount(), useOutbox()]
+  outbox.use(disk, () => Promise.reject(new Error('no link')))
+  outbox.own(account.phone?.user ?? '')
+  wipeAfterOwner()
+  return { account, outbox }
+}
+beforeEach(() => {
+  vi.useFakeTimers()
+  ;[calls, hearsCalls, disk] = [[], true, memory()]
+  notes.clear()
+  localStorage.clear()
+  localStorage.setItem('guantong.phone', JSON.stringify(wang))
+  vi.spyOn(note, 'read').mockResolvedValue(undefined)
+  vi.spyOn(note, 'write').mockImplementation((name, value) => { notes.set(name, value); return Promise.resolve() })
+  vi.stubGlobal('fetch', (url: string, init: { body: string }) => {
+    if (url.endsWith('/phones')) return json(li)
+    if (!url.endsWith('/phones/alert')) return json({ error: { fault: 'not_allowed', reason: 'phone_revoked' } }, 403)
+    if (!hearsCalls) return json({ error: { fault: 'busy', reason: 'busy' } }, 503)
+    calls.push(JSON.parse(init.body) as typeof calls[0])
+    return json({ raised: calls.at(-1)!.key })
+  })
+})
+afterEach(() => { vi.clearAllTimers(); vi.unstubAllGlobals(); vi.restoreAllMocks(); vi.useRealTimers() })
+
+it('keeps nothing of a revoked user for the next one', async () => {
+  const { account, outbox } = openPage()
+  await outbox.write(text('私信'))
+  useDrafts().put('chats', JSON.stringify({ at: Date.now(), value: { 10002: '私信的草稿' } }))
+  await useReporting().setPhotos([{ name: '私信.jpg', type: 'image/jpeg', data: new ArrayBuffer(1) }])
+  await account.enter()
+  const hide = show(EnrolView)
+  await vi.advanceTimersByTimeAsync(20_000)
+  expect(at('enrol-deleted').textContent).toContain('1 条')
+  hide()
+  await account.enrol({ name: '李强' })
+  expect([outbox.kept, await disk.all(), useReporting().photos]).toEqual([[], [], []])
+  const stored = Array.from({ length: localStorage.length }, (_, i) => localStorage.getItem(localStorage.key(i)!))
+  expect(JSON.stringify([stored, [...notes]])).not.toMatch(/私信|王芳|wang/)
+})
+
+it('sends a last call for help in its writer’s name, also after a reload and a new enrolment', async () => {
+  hearsCalls = false
+  const first = openPage()
+  await first.outbox.write({ kind: 'alert', lat: 28, lon: 119 })
+  first.account.quit()
+  const hide = show(EnrolView)
+  await vi.advanceTimersByTimeAsync(100)
+  expect(at('sos-refused').textContent).toContain('求救还没有发出')
+  hide()
+  vi.clearAllTimers()
+
+  const { account, outbox } = openPage()
+  await outbox.load()
+  await account.enrol({ name: '李强' })
+  hearsCalls = true
+  await vi.advanceTimersByTimeAsync(60_000)
+  expect(calls).toMatchObject([{ secret: wang.secret, key: true, lat: 28 }])
+  expect(outbox.kept).toEqual([])
+})
+
+it('keeps the unsent items of a person who enrols anew', async () => {
+  const { account, outbox } = openPage()
+  await outbox.write(text('水位上涨'))
+  await account.enrol({ name: '李强' }, true)
+  await vi.advanceTimersByTimeAsync(100)
+  expect([(await disk.all()).map((i) => i.by), calls]).toEqual([[li.user], []])
+})
+
+it('names a sender as they were called at the time', () => {
+  openPage()
+  const feed = useFeed()
+  void feed.open(wang.user, wang.unit)
+  feed.units.set(10002, { number: 10002, name: '张伟', kind: 'person', revision: 1 })
+  feed.pastNames.set(10002, { unit: 10002, names: [{ name: '张卫', until: 100 }] })
+  expect([feed.senderOf(10002, 99), feed.senderOf(10002, 100), feed.senderOf(10002)]).toEqual(['张卫', '张伟', '张伟'])
+})
