@@ -270,8 +270,8 @@ func (x TimelineCopy) Expired(r kv.Source, e ExpireChange) bool {
 	return x.Came < e.Now-copyGrace && x.Begins() < CopyCutOff(r, e, x.Media)
 }
 
-// Release 0.4 doesn't say whom it has erased, so such an erasure hides all copies of that site at once. Retention deletes
-// them later, since they may be too many for one command.
+// Release 0.4 doesn't say whom it has erased, so such an erasure hides all copies of that site at once. Retention
+// deletes them later, since they may be too many for one command.
 
 // ErasedAt returns the time of an erasure at a site or here that retention hasn't carried out yet, or 0.
 func ErasedAt(r kv.Source, site fusion.Site) Millis {

@@ -55,8 +55,8 @@ export const useEnded = defineStore('ended', () => {
   }
   function next(): Call | undefined {
     const disabled = account.disabled && account.phone
-    const own = disabled ? outbox.waiting.filter((i) => !offered.has(i.id)).flatMap((i) => callOf(disabled, i) ?? []) : []
-    const calls = [...left.calls, ...own]
+    const unread = outbox.waiting.filter((i) => !offered.has(i.id))
+    const calls = [...left.calls, ...(disabled ? unread.flatMap((i) => callOf(disabled, i) ?? []) : [])]
     return calls.find((c) => c.key) ?? calls[0]
   }
   async function offer({ request, at, ...call }: Call): Promise<void> {

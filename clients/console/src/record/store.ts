@@ -215,8 +215,7 @@ export const useRecord = defineStore('record', () => {
       refusable(() => loadList<RollCall>('/roll-calls?limit=20', (v) => rollcalls.set(v.id, v), 20)),
       refusable(() => loadList<Content>('/contents', (v) => contents.set(v.hash, v))),
       refusable(() => loadList<FormerName>('/former-names', (v) => formerNames.set(v.number, v.name))),
-      // A server of release 0.4 has no such list.
-      loadList<PastNames>('/past-names', (v) => pastNames.set(v.unit, v)).catch(() => undefined),
+      refusable(() => loadList<PastNames>('/past-names', (v) => pastNames.set(v.unit, v))),
       refusable(() => loadList<Layer>('/layers', (v) => layers.set(v.id, v))),
       needed(() => loadList<Unit>('/units', (v) => units.set(v.number, v))),
       refusable(() => loadList<Fix>('/fixes', (v) => fixes.set(v.unit, v))),
@@ -432,7 +431,7 @@ export const useRecord = defineStore('record', () => {
     contents, carriages, overlays, requests, shared, loaded, emptyings, failed, behind, groupList, watched, currentNumber, isGone,
     everybody, unitList, positionList, connect, after, watch, clear, load, personOf, people, fixes, layers, lost, loadBursts,
     loadMembers, needMembers, needNames, unnamed, userAt, learnNames, ownUnits, homeOf, issuerOf,
-    loadMessages, loadOwnMessages, loadReceipts, nameOf, nameAt, personAt, naming, patchOf, offeredUnits,
+    loadMessages, loadOwnMessages, loadReceipts, nameOf, nameAt, personAt, pastNames, naming, patchOf, offeredUnits,
   }
 })
 

@@ -14,7 +14,8 @@ import { at, show } from './page'
 
 const wang: Phone = { id: 'a', secret: 'wang’s', user: 'phone.500', unit: 10500, name: '王芳' }
 const li: Phone = { id: 'b', secret: 'li’s', user: 'phone.501', unit: 10501, name: '李强' }
-const text = (words: string): Task => ({ kind: 'message', to: [10002], text: words, precedence: 'routine', files: 0, fit: false })
+const text = (words: string): Task =>
+  ({ kind: 'message', to: [10002], text: words, precedence: 'routine', files: 0, fit: false })
 const json = (body: unknown, status = 200) => Promise.resolve(new Response(JSON.stringify(body), { status }))
 let calls: { secret: string; key: boolean; text?: string }[]
 let hearsCalls: boolean
