@@ -44,7 +44,9 @@ const inviteAgain = (p: EnrolledPhone) => attempt(async () => emit('show', await
       <td><b>{{ record.nameOf(p.unit) }}</b> <span class="num">{{ p.unit }}</span></td>
       <td class="dim">{{ p.team ? record.units.get(p.unit)?.org : p.name }}</td><td><StateOf :unit="p.unit" /></td>
       <td v-if="p.revoked" class="warn">{{ $t('invite.lost') }}</td>
-      <td v-else class="dim">{{ $t('invite.since', { at: stamp(p.at) }) }}<template v-if="p.ends"> · {{ $t('invite.until', { at: day(p.ends) }) }}</template></td>
+      <td v-else class="dim">
+        {{ $t('invite.since', { at: stamp(p.at) }) }}<template v-if="p.ends"> · {{ $t('invite.until', { at: day(p.ends) }) }}</template>
+      </td>
       <td>
         <span class="row">
           <button v-if="p.revoked" class="small primary" data-testid="phone-again" @click="inviteAgain(p)">
