@@ -2,6 +2,7 @@ import vue from '@vitejs/plugin-vue'
 import { defineConfig } from 'vitest/config'
 import { target } from './build/browsers.ts'
 import { leanVue } from './build/lean.ts'
+import { onOnce } from './build/once.ts'
 import { earlyPaint } from './build/paint.ts'
 import { sources } from './build/sources.ts'
 import { orderedStyles } from './build/styles.ts'
@@ -30,7 +31,10 @@ const compiling = {
 
 // The server's content security policy allows no inline script and no eval, so nothing may be inlined.
 export default defineConfig({
-  plugins: [vue(), leanVue(), sources(), orderedStyles(), earlyPaint(), viewer(compiling)],
+  plugins: [
+    vue({ template: { compilerOptions: { directiveTransforms: { on: onOnce } } } }),
+    leanVue(), sources(), orderedStyles(), earlyPaint(), viewer(compiling),
+  ],
   ...compiling,
   build: {
     target, assetsInlineLimit: 0, modulePreload: { polyfill: false }, chunkSizeWarningLimit: 1500, emptyOutDir: true, sourcemap: false,

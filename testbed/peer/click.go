@@ -6,13 +6,13 @@ import (
 )
 
 // untilStill is a promise that resolves when the page has drawn an element and accepts clicks on it. The
-// console sets data-still while it ignores clicks. The mark must be absent in two frames in a row: in an
-// element's first frame, this callback runs before the page sets it.
+// console sets data-still or aria-disabled while it ignores clicks. The mark must be absent in two frames in a
+// row: in an element's first frame, this callback runs before the page sets it.
 const untilStill = `new Promise(done => {
 	const next = f => document.hidden ? setTimeout(f, 20) : requestAnimationFrame(f)
 	let wasReady = false
 	const look = () => {
-		const e = document.querySelector(%q), ready = e && !e.closest('[data-still]')
+		const e = document.querySelector(%q), ready = e && !e.closest('[data-still], [aria-disabled=true]')
 		ready && wasReady ? done(true) : next(look)
 		wasReady = ready
 	}

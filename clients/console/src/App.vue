@@ -16,6 +16,7 @@ import Toasts from './ui/Toasts.vue'
 import { isTyping } from './floor/keys'
 import { useDesk } from './frame/desk'
 import { useSession } from './session/store'
+import { dropSecondPresses } from './ui/once'
 import { keepStill } from './ui/still'
 import { useSettings } from './ui/settings'
 import { useTheme } from './ui/theme'
@@ -40,6 +41,7 @@ function switchPageByKey(e: KeyboardEvent) {
   if (tab) { e.preventDefault(); tab.click() }
 }
 useEvent('keydown', switchPageByKey)
+onMounted(() => dropSecondPresses(window))
 onMounted(() => keepStill(document.body)) // ignores clicks on buttons that have just appeared or moved
 onMounted(() => keepFocus(document.body)) // moves the focus to the surrounding area when its element disappears
 onMounted(keepPage) // keeps a dropped file or link from replacing the page

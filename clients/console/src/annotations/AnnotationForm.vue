@@ -8,7 +8,7 @@ import { markedTitle } from '../plans/marked'
 import { useSession } from '../session/store'
 import { useSites } from '../sites/store'
 import { ask } from '../ui/ask'
-import { useBusy } from '../ui/busy'
+import { attempt } from '../ui/fault'
 import { stamp } from '../ui/time'
 import { useVideo } from '../video/store'
 import { del, put } from '../wire/http'
@@ -23,7 +23,6 @@ const props = defineProps<{ kind: Annotation['kind'] }>()
 const [tools, annotations, session, sites] = [useTools(), useAnnotations(), useSession(), useSites()]
 const [duty, video] = [useDuty(), useVideo()]
 const { t } = useI18n()
-const { busy, run } = useBusy()
 const { edited } = tools
 const id = edited?.id ?? newID()
 const form = reactive({
@@ -47,11 +46,11 @@ const subject = computed({
   },
 })
 
-const save = () => run(async () => {
+const save = () => attempt(async () => {
   const target = edited ? id : annotations.pins.get(form.about)?.id ?? id // a thing that has a pin is moved
   tools.edit(await put<Annotation>(`/annotations/${target}`, { ...form, kind: props.kind, points: tools.points }))
 })
-const remove = () => run(async () => {
+const remove = () => attempt(async () => {
   if (!(await ask(t('annotations.remove_sure'), t('ui.delete'), true))) return
   await del(`/annotations/${id}`)
   tools.close()
@@ -92,7 +91,7 @@ const remove = () => run(async () => {
       <input v-model="form.danger" type="checkbox" data-testid="annotation-danger" />{{ $t('annotations.danger') }}
     </label>
     <div class="row">
-      <button class="primary grow" :disabled="busy" data-testid="annotation-save">{{ $t('ui.save') }}</button>
+      <button class="primary grow" data-testid="annotation-save">{{ $t('ui.save') }}</button>
       <button type="button" @click="tools.points = []; tools.drawing = true">{{ $t('annotations.redraw') }}</button>
       <button
         v-if="kind === 'area' && session.has('patch')" type="button" @click="tools.begin('polygon', tools.points)"

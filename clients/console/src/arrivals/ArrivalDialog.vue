@@ -37,7 +37,6 @@ const offered = computed(() => {
   return [...warnings.divisions.keys()].filter((c) => contains(warnings.own, c) && levelOf(c) <= lowest)
 })
 const hint = computed(() => (areaOf(notice.value).divisions.length ? 'arrivals.own_area' : 'arrivals.everybody'))
-const busy = ref(false)
 onMounted(warnings.readPlaces)
 
 const isPartial = computed(() => arrival.value.why === 'partial')
@@ -57,14 +56,12 @@ async function narrow(n: Notice): Promise<void> {
 async function decide(action: 'release' | 'dismiss'): Promise<void> {
   const { id } = arrival.value
   if (action === 'release' && isPartial.value && !await ask(t('arrivals.ends_all'), t('arrivals.release_all'), true)) return
-  busy.value = true
   await attempt(async () => {
     const body = action === 'release' ? { divisions: divisions.value } : {}
     const done = await unlessHeld(post(`/arrivals/${id}/${action}`, body))
     emit('close')
     if (done && action === 'release') await warnings.show(id)
   })
-  busy.value = false
 }
 </script>
 
@@ -85,14 +82,14 @@ async function decide(action: 'release' | 'dismiss'): Promise<void> {
       <small class="dim">{{ $t(hint) }}</small>
     </fieldset>
     <template v-if="decides" #actions>
-      <button v-if="arrival.state !== 'closed'" :disabled="busy" data-testid="held-dismiss" @click="decide('dismiss')">
+      <button v-if="arrival.state !== 'closed'" data-testid="held-dismiss" @click="decide('dismiss')">
         {{ $t('arrivals.dismiss') }}
       </button>
       <span class="grow"></span>
-      <button :class="{ primary: !isPartial }" :disabled="busy" data-testid="held-release" @click="decide('release')">
+      <button :class="{ primary: !isPartial }" data-testid="held-release" @click="decide('release')">
         {{ $t(isPartial ? 'arrivals.release_all' : 'arrivals.release') }}
       </button>
-      <button v-for="n in standing" :key="n.id" class="primary" :disabled="busy" data-testid="held-narrow" @click="narrow(n)">
+      <button v-for="n in standing" :key="n.id" class="primary" data-testid="held-narrow" @click="narrow(n)">
         {{ $t('arrivals.narrow') }}{{ standing.length > 1 ? `：${n.title}` : '' }}
       </button>
     </template>

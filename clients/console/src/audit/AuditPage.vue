@@ -50,7 +50,7 @@ onMounted(() => load())
   <div class="page">
     <ApprovalBar v-if="session.me?.rules?.separate_admins" />
     <HandOuts v-if="session.me?.rules?.separate_admins" />
-    <form class="row panel" @submit.prevent="load()">
+    <form class="row panel" data-always @submit.prevent="load()">
       <label class="field">
         <span>{{ $t('audit.by') }}</span>
         <input v-model="who" data-testid="audit-who" :placeholder="$t('audit.who_hint')" maxlength="64" />

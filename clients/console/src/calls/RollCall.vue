@@ -17,7 +17,6 @@ const group = ref<Num>(0)
 const lines = ref(3)
 const units = ref<Num[]>([])
 const mobiles = ref(false)
-const busy = ref(false)
 
 /** The latest roll-call. `watched` holds the roll-calls and orders whose whole list this person may see. */
 const last = computed(() => record.watched.filter((r) => !r.order).sort((a, b) => b.start - a.start)[0])
@@ -28,10 +27,8 @@ const stateOrder: RollEntry['state'][] = ['silent', 'calling', 'waiting', 'answe
 const called = computed(() => [...(last.value?.called ?? [])].sort((a, b) => stateOrder.indexOf(a.state) - stateOrder.indexOf(b.state) || a.unit - b.unit))
 
 async function start() {
-  busy.value = true
   const request = { group: group.value, units: units.value, lines: lines.value, mobiles: mobiles.value || undefined }
   await attempt(() => post('/roll-calls', request))
-  busy.value = false
 }
 const stop = (r: RollCall) => attempt(() => post(`/roll-calls/${r.id}/stop`, {}))
 </script>
@@ -44,7 +41,7 @@ const stop = (r: RollCall) => attempt(() => post(`/roll-calls/${r.id}/stop`, {})
         <option :value="0">{{ $t('roll.group') }}</option><GroupOptions :chosen="group" />
       </select>
       <label class="inline">{{ $t('roll.lines') }} <input v-model.number="lines" type="number" min="1" max="50" /></label>
-      <button class="primary" data-testid="roll-start" :disabled="!group || !units.length || busy || running">{{ $t('roll.start') }}</button>
+      <button class="primary" data-testid="roll-start" :disabled="!group || !units.length || running">{{ $t('roll.start') }}</button>
     </form>
     <label v-if="group && !running && session.has('dial_out')" class="inline">
       <input v-model="mobiles" type="checkbox" data-testid="roll-mobiles" />{{ $t('lines.roll_mobiles') }}

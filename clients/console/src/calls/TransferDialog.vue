@@ -2,7 +2,7 @@
 import { computed, ref, watch } from 'vue'
 import { useConference } from '../conference/store'
 import { useRecord } from '../record/store'
-import { useBusy } from '../ui/busy'
+import { attempt } from '../ui/fault'
 import Icon from '../ui/Icon.vue'
 import Modal from '../ui/Modal.vue'
 import NumberPicker from '../people/NumberPicker.vue'
@@ -13,12 +13,11 @@ import { useCalls } from './store'
 const { call, verb } = defineProps<{ call: CallInfo; verb: 'transfer' | 'admit' }>()
 const emit = defineEmits<{ close: [] }>()
 const calls = useCalls()
-const { run } = useBusy()
 const target = ref<Num[]>([])
 watch(() => calls.live.has(call.id), () => emit('close'))
 const record = useRecord()
 const conferences = computed(() => (verb === 'admit' ? [...record.conferences.values()].filter((c) => !c.end) : []))
-const act = (to: Num) => run(async () => {
+const act = (to: Num) => attempt(async () => {
   await calls.act(call.id, verb, verb === 'admit' ? { group: to } : { to })
   emit('close')
   const [store, into] = [useConference(), conferences.value.find((c) => c.group === to)]

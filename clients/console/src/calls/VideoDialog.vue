@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed, onUnmounted, ref, watch } from 'vue'
-import { useBusy } from '../ui/busy'
+import { attempt } from '../ui/fault'
 import Icon from '../ui/Icon.vue'
 import Modal from '../ui/Modal.vue'
 import Picture from '../video/Picture.vue'
@@ -16,7 +16,6 @@ const props = defineProps<{ id: ID }>()
 const emit = defineEmits<{ close: [] }>()
 const MAX_LISTED = 40
 const [calls, video, walls] = [useCalls(), useVideo(), useWalls()]
-const { run } = useBusy()
 const text = ref('')
 onUnmounted(video.follow())
 
@@ -26,7 +25,7 @@ watch(now, (v) => { if (!v) emit('close') })
 const sent = computed(() => call.value && sentNote(call.value))
 const found = computed(() =>
   find([...video.sources.values()].filter((s) => s.online && s.id !== now.value?.source), text.value, () => '', MAX_LISTED))
-const show = (source?: ID) => run(() => calls.act(props.id, 'show', { source }))
+const show = (source?: ID) => attempt(() => calls.act(props.id, 'show', { source }))
 function toWall(source: ID): void {
   walls.open(source)
   emit('close')

@@ -12,7 +12,7 @@ import IdentityKeys from '../phone/invite/IdentityKeys.vue'
 import { inBook } from '../record/find'
 import { useSession } from '../session/store'
 import HomeSite from '../sites/HomeSite.vue'
-import { useBusy } from '../ui/busy'
+import { attempt } from '../ui/fault'
 import Icon from '../ui/Icon.vue'
 import { useVideo } from '../video/store'
 import UnitPictures from '../video/UnitPictures.vue'
@@ -22,7 +22,6 @@ import { useCard } from './store'
 /** A person, and every way to reach them. */
 const props = defineProps<{ person: Person }>()
 const [card, people, session, video] = [useCard(), usePeople(), useSession(), useVideo()]
-const { busy, run } = useBusy()
 const unit = computed(() => props.person.number)
 const trade = computed(() => tradeOf(props.person))
 const films = computed(() => [...video.sources.values()].some((s) => s.unit === unit.value && s.online))
@@ -39,12 +38,12 @@ onUnmounted(video.follow())
   </header>
   <div class="keypad">
     <button
-      class="primary" :disabled="busy || !canTalkWith(unit)" :title="canTalkWith(unit) ? '' : $t('card.no_talk')"
-      data-testid="card-talk" @click="run(() => talkWith(unit))"
+      class="primary" :disabled="!canTalkWith(unit)" :title="canTalkWith(unit) ? '' : $t('card.no_talk')"
+      data-testid="card-talk" @click="attempt(() => talkWith(unit))"
     >
       <Icon name="mic" />{{ $t('card.talk') }}
     </button>
-    <button :disabled="busy || unit === session.unit" data-testid="card-call" @click="run(() => callPerson(unit))">
+    <button :disabled="unit === session.unit" data-testid="card-call" @click="attempt(() => callPerson(unit))">
       <Icon name="phone" />{{ $t('people.call') }}
     </button>
     <button

@@ -2,7 +2,7 @@
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useSession } from '../session/store'
-import { useBusy } from '../ui/busy'
+import { attempt } from '../ui/fault'
 import { clock, day } from '../ui/time'
 import { view } from '../ui/view'
 import { post } from '../wire/http'
@@ -12,7 +12,6 @@ import { useSheets } from './sheets'
 const { t } = useI18n()
 const session = useSession()
 const { list, sheet, chosen, failed, load } = useSheets()
-const { busy, run } = useBusy()
 const last = computed(() => list.value?.[0])
 const mayRun = computed(() => session.has('dial_out') || session.has('admin_objects'))
 const passed = computed(() => !sheet.value?.failed && !sheet.value?.pending && !sheet.value?.unproved)
@@ -23,7 +22,7 @@ const verdict = computed(() => {
   if (!s) return ''
   return s.pending ? t('checkup.running', { n: s.pending }) : t('checkup.counts', { ...s })
 })
-const act = (path: string, body?: unknown) => run(async () => {
+const act = (path: string, body?: unknown) => attempt(async () => {
   await post(path, body)
   chosen.value = ''
   shown.value = true
@@ -38,10 +37,10 @@ const print = () => { window.print() }
     <p v-if="failed" class="warn noprint">{{ $t('health.failed') }}</p>
     <div class="row noprint">
       <template v-if="mayRun">
-        <button v-if="last?.pending" :disabled="busy" @click="act(`/checkups/${last.id}/stop`)">
+        <button v-if="last?.pending" @click="act(`/checkups/${last.id}/stop`)">
           {{ $t('checkup.stop') }}
         </button>
-        <button v-else class="primary" :disabled="busy" data-testid="checkup-begin" @click="act('/checkups')">
+        <button v-else class="primary" data-testid="checkup-begin" @click="act('/checkups')">
           {{ $t('checkup.begin') }}
         </button>
       </template>

@@ -105,7 +105,7 @@ async function toggleSharing(what: What) {
         <div class="row tools">
           <button
             class="mic" :class="store.mic && !store.me?.silent ? 'open' : ''" data-testid="conference-mic" :data-open="store.mic" :disabled="store.me?.silent"
-            :title="store.mic ? $t('conference.mic_shut') : $t('conference.mic_open')" @click="store.openMic(!store.mic)"
+            :title="store.mic ? $t('conference.mic_shut') : $t('conference.mic_open')" data-always @click="store.openMic(!store.mic)"
           >
             <Icon name="mic" /> {{ micLabel }}
           </button>

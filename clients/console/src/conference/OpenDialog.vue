@@ -16,7 +16,6 @@ const name = ref('')
 const chairSuccession = ref<Num[]>([])
 const picked = ref<Num[]>([])
 const sites = ref<number[]>([])
-const busy = ref(false)
 
 /** Opening a conference shows the call only at consoles. Telephones ring when their units are called. */
 async function ringInvited(c: Conference): Promise<void> {
@@ -26,7 +25,6 @@ async function ringInvited(c: Conference): Promise<void> {
 }
 
 async function create() {
-  busy.value = true
   const units = picked.value.filter((n) => record.units.has(n))
   const groups = picked.value.filter((n) => record.groups.has(n))
   const done = await attempt(async () => {
@@ -35,7 +33,6 @@ async function create() {
     await attempt(() => ringInvited(c))
     await conference.enter(c)
   })
-  busy.value = false
   if (done) emit('close')
 }
 </script>
@@ -53,7 +50,7 @@ async function create() {
     </form>
     <template #actions>
       <button @click="emit('close')">{{ $t('ui.cancel') }}</button>
-      <button class="primary" form="conference" data-testid="conference-create" :disabled="busy">{{ $t('conference.create') }}</button>
+      <button class="primary" form="conference" data-testid="conference-create">{{ $t('conference.create') }}</button>
     </template>
   </Modal>
 </template>

@@ -6,7 +6,6 @@ import { useDraft } from '../ui/draft'
 import { attempt } from '../ui/fault'
 import { offerFocus } from '../ui/focus'
 import { toast } from '../ui/toast'
-import { newID } from '../wire/id'
 import type { ID } from '../wire/types'
 import { useDuty } from './store'
 
@@ -23,22 +22,16 @@ const targetIncident = computed({
   set: (id) => { chosen.value = id },
 })
 const input = ref<HTMLInputElement>()
-const busy = ref(false)
-// A retry keeps the ID, so that the entry is written only once.
-let id = newID()
 onMounted(() => { if (props.focus) offerFocus(input.value) })
 
 async function write() {
-  if (busy.value || !text.value.trim()) return
-  busy.value = true
+  if (!text.value.trim()) return
   const done = await attempt(async () => {
-    const e = await duty.write(text.value.trim(), { incident: targetIncident.value || undefined, corrects: props.corrects }, id)
+    const e = await duty.write(text.value.trim(), { incident: targetIncident.value || undefined, corrects: props.corrects })
     if ('held' in e && e.held) toast(t('duty.held'), 'warn')
   })
-  busy.value = false
   if (!done) return
   draft.clear()
-  id = newID()
   emit('written')
 }
 </script>
@@ -53,7 +46,7 @@ async function write() {
       <option value="">{{ $t('duty.no_incident') }}</option>
       <option v-for="x in duty.open" :key="x.id" :value="x.id">{{ markedTitle(x) }}</option>
     </select>
-    <button class="primary" data-testid="entry-save" :disabled="busy || !text.trim()">{{ $t(corrects ? 'duty.correct' : 'duty.enter') }}</button>
+    <button class="primary" data-testid="entry-save" :disabled="!text.trim()">{{ $t(corrects ? 'duty.correct' : 'duty.enter') }}</button>
   </form>
 </template>
 

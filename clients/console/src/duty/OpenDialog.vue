@@ -15,14 +15,11 @@ const place = ref('')
 /** 0 is "not rated". The levels follow from the least serious, IV, to I. */
 const LEVELS = [0, 4, 3, 2, 1]
 const level = ref(0)
-const busy = ref(false)
 async function open() {
-  if (busy.value || !title.value.trim()) return
-  busy.value = true
+  if (!title.value.trim()) return
   const done = await attempt(() => duty.start({
     title: title.value.trim(), place: place.value.trim() || undefined, level: level.value || undefined,
   }, props.from.thing))
-  busy.value = false
   if (done) emit('close')
 }
 </script>
@@ -44,7 +41,7 @@ async function open() {
       </label>
     </form>
     <template #actions>
-      <button form="incident-open" class="primary" data-testid="incident-create" :disabled="busy || !title.trim()">{{ $t('duty.open') }}</button>
+      <button form="incident-open" class="primary" data-testid="incident-create" :disabled="!title.trim()">{{ $t('duty.open') }}</button>
     </template>
   </Modal>
 </template>

@@ -7,7 +7,6 @@ import { i18n } from '../i18n'
 import { clock } from '../ui/time'
 import { toast } from '../ui/toast'
 import { all, del, patch, post, put } from '../wire/http'
-import { newID } from '../wire/id'
 import type {
   Entry, Event, Handover, Held, ID, Incident, IncidentItem, IncidentThing, Num, Position,
 } from '../wire/types'
@@ -107,9 +106,8 @@ export const useDuty = defineStore('duty', () => {
     const desk = session.position
     if (desk && session.me) session.me.position = await put<Position>(`/positions/${desk.number}/incident`, { incident: incident ?? '' })
   }
-  /** Writes a line. Retries under the same ID write it only once. */
-  const write = (text: string, more: { incident?: ID; corrects?: ID } = {}, id = newID()) =>
-    post<Entry | Held>('/entries', { text, ...more }, id)
+  const write = (text: string, more: { incident?: ID; corrects?: ID } = {}) =>
+    post<Entry | Held>('/entries', { text, ...more })
 
   return { incidents, changes, opening, shown, choosing, writing, reads, writes, open, current, under, start, file, unfile, change, workOn, write }
 })

@@ -35,12 +35,9 @@ const showsRare = ref(rare.some((f) => isKept(f) || f.key in content.value.setti
 const shown = computed(() => [...props.form.fields.filter((f) => !f.rare), ...(showsRare.value ? rare : [])])
 const hardware = computed(() => props.nodes.find((n) => n.node === content.value.node))
 const mistake = ref<{ key: string; text: string }>()
-const busy = ref(false)
 const element = ref<HTMLFormElement>()
 
 async function save(): Promise<void> {
-  if (busy.value) return
-  busy.value = true
   try {
     const change = { form: props.form.key, settings: content.value.settings, secrets, revision: props.old?.revision ?? 0 }
     const x = await put<Equipment>(`/equipment/${id}${query({ node: content.value.node || undefined })}`, change)
@@ -54,7 +51,6 @@ async function save(): Promise<void> {
     await nextTick()
     element.value?.querySelector('[role=alert]')?.scrollIntoView({ block: 'center' })
   }
-  busy.value = false
 }
 </script>
 
@@ -82,7 +78,7 @@ async function save(): Promise<void> {
       </datalist>
     </form>
     <template #actions>
-      <button class="primary" form="equipment" :disabled="busy" data-testid="equipment-save">{{ $t('ui.save') }}</button>
+      <button class="primary" form="equipment" data-testid="equipment-save">{{ $t('ui.save') }}</button>
     </template>
   </Modal>
 </template>

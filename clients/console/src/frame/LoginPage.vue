@@ -63,7 +63,7 @@ async function submit() {
       <CodeField v-if="needsTOTP" v-model="totp" data-testid="login-totp" />
       <small v-if="needsTOTP" class="dim">{{ $t('security.no_code') }}</small>
       <p v-if="error" class="alarm" role="alert">{{ error }}</p>
-      <button class="primary big" data-testid="login-submit" :disabled="busy">{{ busy ? $t('login.busy') : $t('login.submit') }}</button>
+      <button class="primary big" data-testid="login-submit">{{ busy ? $t('login.busy') : $t('login.submit') }}</button>
       <LoginAlert v-if="error || needsTOTP" :user="compact(user)" :password="password" />
       <button v-if="isFresh" type="button" data-testid="first-open" @click="joins = true">{{ $t('townships.first.link') }}</button>
       <a class="guide" href="/help/" target="_blank">{{ $t('keys.guide') }}</a>

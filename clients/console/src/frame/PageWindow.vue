@@ -17,6 +17,7 @@ import { keepPage } from '../ui/drop'
 import { hostWindow, useEvent } from '../ui/element'
 import { followCommands } from '../ui/focus'
 import { useSettings } from '../ui/settings'
+import { dropSecondPresses } from '../ui/once'
 import { keepStill } from '../ui/still'
 import { useTheme } from '../ui/theme'
 import Toasts from '../ui/Toasts.vue'
@@ -35,7 +36,8 @@ watchEffect(() => {
   other.document.documentElement.lang = settings.locale
 })
 onUnmounted(listenKeys(held, () => settings.pttKey, () => useUi().learning, other))
-for (const stop of [followCommands(other), keepPage(other), keepStill(other.document.body)]) onUnmounted(stop)
+const stops = [followCommands(other), keepPage(other), keepStill(other.document.body), dropSecondPresses(other)]
+for (const stop of stops) onUnmounted(stop)
 
 /** A window that is killed sends no event. */
 const lookout = setInterval(() => { if (other.closed) close() }, 500)

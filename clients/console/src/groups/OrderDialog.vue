@@ -7,12 +7,10 @@ import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import WayLines from '../thin/WayLines.vue'
 import { ask } from '../ui/ask'
-import { useBusy } from '../ui/busy'
 import { useDraft } from '../ui/draft'
-import { explain } from '../ui/fault'
+import { attempt, explain } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 import NumberPicker from '../people/NumberPicker.vue'
-import { newID } from '../wire/id'
 import type { Num } from '../wire/types'
 import { cutOffFrom } from './cutoff'
 import { useLeftOut } from './leftout'
@@ -25,7 +23,6 @@ const props = defineProps<{ to?: Num[]; words?: string }>()
 const emit = defineEmits<{ close: [] }>()
 const [record, session, floor, orders, leftOut] = [useRecord(), useSession(), useFloor(), useOpenOrders(), useLeftOut()]
 const { t } = useI18n()
-const { busy, run } = useBusy()
 
 /** By default the order goes to the groups that are selected for talking, but not again to an area. */
 function usualGroups(): Num[] {
@@ -39,8 +36,6 @@ const [form, draft] = useDraft(`order ${props.to?.join() ?? ''} ${props.words ??
   () => ({ receivers: props.to ?? usualGroups(), text: props.words ?? t('order.text') }))
 const { receivers, text } = toRefs(form.value)
 const refusal = ref('')
-/** A retry has the same ID, so the order doesn't sound twice. */
-const requestID = newID()
 
 /** The receivers, and the groups that are patched to them, which hear the order too. */
 const groups = computed(() => reached(receivers.value, record.patchOf))
@@ -58,12 +53,12 @@ function discard(): void {
   draft.clear()
   emit('close')
 }
-const give = () => run(async () => {
+const give = () => attempt(async () => {
   const words = text.value.trim()
   const question = [cutOff.value, t('order.sure', { groups: names.value, text: words })].filter(Boolean).join('\n')
   if (!(await ask(question, t('order.give'), true))) return
   try {
-    await leftOut.giveOrder(receivers.value, words, requestID)
+    await leftOut.giveOrder(receivers.value, words)
       .catch((err: unknown) => orderSitesInstead(err, receivers.value, words))
     // People answer an order by voice, and one of them may need help.
     for (const talk of receivers.value.map(String)) if (!floor.use(talk).listen) void floor.listen(talk, true)
@@ -88,7 +83,7 @@ const give = () => run(async () => {
     </form>
     <template #actions>
       <button @click="discard">{{ $t('ui.cancel') }}</button>
-      <button class="danger" form="order" data-testid="order-give" :disabled="!receivers.length || !text.trim() || busy">
+      <button class="danger" form="order" data-testid="order-give" :disabled="!receivers.length || !text.trim()">
         {{ $t('order.give') }}
       </button>
     </template>

@@ -36,11 +36,12 @@ export const useLeftOut = defineStore('left-out', () => {
     note({ ...group, left_out: await all<Num>(`/groups/${number}/left-out`) }, true)
   }
   /** Gives an order, and opens its row. It names the left out, since nodes of an earlier release don't know them. */
-  async function giveOrder(groups: Num[], text: string, id: ID): Promise<void> {
+  async function giveOrder(groups: Num[], text: string): Promise<ID> {
     const also = of(groups)
-    const order = await post<RollCall>('/orders', { groups, text, ...(also.length ? { also } : {}) }, id)
+    const order = await post<RollCall>('/orders', { groups, text, ...(also.length ? { also } : {}) })
     useQueue().chosen = order.id
     dismiss(groups)
+    return order.id
   }
   return { unseen: computed(() => owed.value.filter(lasts)), of, note, dismiss, load, giveOrder }
 })

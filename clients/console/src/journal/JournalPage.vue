@@ -93,7 +93,7 @@ function showLastMinutes(minutes: number) { from.value = toField(now.value - min
 
 <template>
   <div class="page">
-    <form class="row panel" @submit.prevent="load()">
+    <form class="row panel" data-always @submit.prevent="load()">
       <label class="field">
         <span>{{ $t('journal.group') }}</span>
         <select v-model="group" data-testid="journal-group"><option value="">{{ $t('ui.all') }}</option><GroupOptions :chosen="group" /></select>

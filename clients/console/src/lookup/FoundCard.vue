@@ -5,7 +5,7 @@ import { aimWhenMade } from '../groups/muster'
 import { useMessages } from '../messages/store'
 import ThreadView from '../messages/ThreadView.vue'
 import { useSession } from '../session/store'
-import { useBusy } from '../ui/busy'
+import { attempt } from '../ui/fault'
 import Icon from '../ui/Icon.vue'
 import type { Found } from './lookup'
 import { adopt, groupWith } from './reach'
@@ -13,9 +13,8 @@ import { adopt, groupWith } from './reach'
 /** A person of a site below, and the ways to reach them from here. */
 const props = defineProps<{ person: Found }>()
 const [card, calls, messages, session] = [useCard(), useCalls(), useMessages(), useSession()]
-const { busy, run } = useBusy()
-const dial = (digits: string) => run(() => calls.place({ digits, real: calls.hasRealAlert(props.person.unit) }))
-const call = () => run(async () => calls.place({ to: await adopt(props.person) }))
+const dial = (digits: string) => attempt(() => calls.place({ digits, real: calls.hasRealAlert(props.person.unit) }))
+const call = () => attempt(async () => calls.place({ to: await adopt(props.person) }))
 async function write(): Promise<void> {
   const { person } = props
   const unit = await adopt(person)
@@ -31,21 +30,21 @@ async function write(): Promise<void> {
     <small class="dim">{{ [...person.path ?? [], ...person.org?.split('/') ?? []].join(' · ') }}</small>
   </header>
   <div class="row ways">
-    <button v-if="person.unit" class="primary" :disabled="busy" data-testid="card-ring" @click="call">
+    <button v-if="person.unit" class="primary" data-testid="card-ring" @click="call">
       <Icon name="phone" /> {{ $t('people.call') }}
     </button>
     <button
-      v-for="m in person.mobiles" :key="m" :class="{ primary: !person.unit }" :disabled="busy || !session.has('dial_out')"
+      v-for="m in person.mobiles" :key="m" :class="{ primary: !person.unit }" :disabled="!session.has('dial_out')"
       :title="$t('people.mobile', { number: m })" data-testid="card-call" @click="dial(m)"
     >
       <Icon name="phone" /> {{ m }}
     </button>
-    <button :disabled="busy || !person.unit" data-testid="card-talk" @click="run(() => aimWhenMade(groupWith(person)))">
+    <button :disabled="!person.unit" data-testid="card-talk" @click="attempt(() => aimWhenMade(groupWith(person)))">
       <Icon name="mic" /> {{ $t('card.talk') }}
     </button>
     <button
-      :class="{ on: card.part === 'history' }" :disabled="busy || !person.unit" data-testid="card-write"
-      @click="run(write)"
+      :class="{ on: card.part === 'history' }" :disabled="!person.unit" data-testid="card-write"
+      @click="attempt(write)"
     >
       <Icon name="mail" /> {{ $t('card.write') }}
     </button>

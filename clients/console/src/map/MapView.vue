@@ -108,8 +108,8 @@ defineExpose({ camera })
       </span>
     </div>
     <div v-if="!unattended" class="zoom floating">
-      <button class="plain" :aria-label="$t('plot.nearer')" @click="camera.zoom(1)"><Icon name="plus" /></button>
-      <button class="plain" :aria-label="$t('plot.farther')" @click="camera.zoom(-1)"><Icon name="minus" /></button>
+      <button class="plain" :aria-label="$t('plot.nearer')" data-always @click="camera.zoom(1)"><Icon name="plus" /></button>
+      <button class="plain" :aria-label="$t('plot.farther')" data-always @click="camera.zoom(-1)"><Icon name="minus" /></button>
       <button
         class="plain" :aria-label="$t('plot.fit')" :title="$t('plot.fit')" data-testid="plot-fit" @click="camera.fit"
       >

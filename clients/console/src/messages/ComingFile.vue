@@ -3,7 +3,7 @@ import { computed, ref } from 'vue'
 import { useSession } from '../session/store'
 import { sketchKind, sketchPath } from '../thin/sketch'
 import { wayWords } from '../thin/words'
-import { useBusy } from '../ui/busy'
+import { attempt } from '../ui/fault'
 import Icon from '../ui/Icon.vue'
 import { now, octets } from '../ui/time'
 import { post } from '../wire/http'
@@ -16,7 +16,6 @@ const { file, content } = defineProps<{ file: Attachment; content: Content }>()
 /** A fast link brings a photo within this time. */
 const FAST_MS = 10_000
 const session = useSession()
-const { busy, run } = useBusy()
 const urls = usePreviews(() => [file])
 const kind = computed(() => sketchKind(file))
 const state = computed(() => content.sketch?.state)
@@ -39,7 +38,7 @@ const mayAsk = computed(() => kind.value && !state.value && !content.gone && isL
     {{ content.gone ? $t('messages.file_gone') : $t(progress, { have: octets(content.have), size: octets(file.size) }) }}
   </span>
   {{ ' ' }}
-  <button v-if="mayAsk" class="small" :disabled="busy" data-testid="sketch-ask" @click="run(() => post(sketchPath(file.hash), {}))">
+  <button v-if="mayAsk" class="small" data-testid="sketch-ask" @click="attempt(() => post(sketchPath(file.hash), {}))">
     {{ $t(`thin.sketch.ask_${kind}`) }}
   </button>
   <small v-else-if="state && state !== 'here'" class="warn">{{ $t(`thin.sketch.${state}`) }}</small>

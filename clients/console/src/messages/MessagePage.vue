@@ -91,7 +91,7 @@ watch(searchText, () => { if (!searchText.value) messages.found = undefined })
       </div>
     </aside>
     <section class="panel col thread" :class="{ reading: messages.current && !messages.found && !messages.several }">
-      <form class="row" @submit.prevent="attempt(() => messages.search(searchText))">
+      <form class="row" data-always @submit.prevent="attempt(() => messages.search(searchText))">
         <input
           v-model="searchText" class="grow" type="search" data-testid="message-search" :placeholder="$t('messages.search')"
         /><button>{{ $t('ui.search') }}</button>

@@ -5,7 +5,7 @@ import { words } from './words'
 
 /** Hands out and revokes links for Mumble apps. The desk names a unit. It shows nothing while the gateway is off. */
 const props = defineProps<{ unit?: number }>()
-const { devices, link, busy, failed, make, revoke } = useMumbleDevices(props.unit)
+const { devices, link, failed, make, revoke } = useMumbleDevices(props.unit)
 const [name, revoking] = [ref(''), ref('')]
 const isKept = computed(() => devices.value?.items?.some((d) => d.this_phone && d.id === link.value?.id))
 const details = ['address', 'user', 'secret', 'fingerprint'] as const
@@ -17,7 +17,7 @@ const details = ['address', 'user', 'secret', 'fingerprint'] as const
     <small v-if="!unit" class="dim">{{ words.about }}</small>
     <div v-for="d in devices.items" :key="d.id" class="mumble-row" data-testid="mumble-device">
       <span>{{ d.this_phone ? words.this_phone : d.name }} · {{ d.online ? words.online : words.offline }}</span>
-      <button :disabled="busy" data-testid="mumble-revoke" @click="revoking === d.id ? revoke(d.id) : revoking = d.id">
+      <button data-testid="mumble-revoke" @click="revoking === d.id ? revoke(d.id) : revoking = d.id">
         {{ revoking === d.id ? words.sure : words.revoke }}
       </button>
     </div>
@@ -34,7 +34,7 @@ const details = ['address', 'user', 'secret', 'fingerprint'] as const
     </template>
     <div v-else-if="devices.enabled" class="mumble-row">
       <input v-if="unit" v-model="name" maxlength="20" :placeholder="words.name" :aria-label="words.name">
-      <button :disabled="busy" data-testid="mumble-make" @click="make(name)">
+      <button data-testid="mumble-make" @click="make(name)">
         {{ devices.items?.some((d) => d.this_phone) ? words.again : words.make }}
       </button>
     </div>

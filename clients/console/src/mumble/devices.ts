@@ -13,7 +13,7 @@ const explain = (err: unknown): string =>
 /** A person's Mumble apps, while the calling component exists. Without a unit they are the user's own. */
 export function useMumbleDevices(unit?: number) {
   const [devices, link] = [shallowRef<MumbleDevices>(), shallowRef<MumbleLink>()]
-  const [busy, failed] = [ref(false), ref('')]
+  const failed = ref('')
 
   async function read(): Promise<void> {
     devices.value = await get<MumbleDevices>(`/mumble/devices${query({ unit })}`).catch(() => devices.value)
@@ -30,11 +30,8 @@ export function useMumbleDevices(unit?: number) {
     }
   }
   async function change(work: () => Promise<void>): Promise<void> {
-    if (busy.value) return
-    busy.value = true
     failed.value = await work().then(() => '', explain)
     await read()
-    busy.value = false
   }
   const make = (name: string) => change(async () => {
     link.value = await post<MumbleLink>('/mumble/devices', { unit, name })
@@ -47,5 +44,5 @@ export function useMumbleDevices(unit?: number) {
   void read()
   const timer = setInterval(() => { if (devices.value?.items?.length && !document.hidden) void read() }, POLL_MS)
   onScopeDispose(() => { clearInterval(timer) })
-  return { devices, link, busy, failed, make, revoke }
+  return { devices, link, failed, make, revoke }
 }

@@ -3,7 +3,7 @@ import { computed, ref } from 'vue'
 import { useAnnotations } from '../annotations/store'
 import { captionOf } from '../annotations/symbols'
 import { useDuty } from '../duty/store'
-import { useBusy } from '../ui/busy'
+import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 import NumberPicker from '../people/NumberPicker.vue'
 import { now, stamp } from '../ui/time'
@@ -23,7 +23,6 @@ const [incident, area, groups] = [ref(''), ref(''), ref<Num[]>([])]
 const ticked = ref<DisclosedKind[]>(props.joint ? ['alerts'] : [])
 const [hours, hoursBack] = [ref(12), ref(1)]
 const [write, talk, exercises, earlierOrders] = [ref(false), ref(false), ref(false), ref(false)]
-const { busy, run } = useBusy()
 
 const choice = computed(() => ({
   incident: incident.value || undefined, groups: groups.value,
@@ -45,7 +44,7 @@ const others = computed(() => {
 /** An area that was deleted meanwhile must not widen the disclosure. */
 const ready = computed(() => chosenKinds.value.length > 0 && !!area.value === !!choice.value.area)
 
-const ask = () => run(async () => {
+const ask = () => attempt(async () => {
   const scope: DisclosureScope = {
     ...choice.value, partner: props.partner.id, kinds: chosenKinds.value, joins: props.joins?.id,
     since: props.joint ? 0 : now.value - hoursBack.value * HOUR_MS, until: now.value + hours.value * HOUR_MS,
@@ -132,7 +131,7 @@ const ask = () => run(async () => {
       </div>
     </div>
     <template #actions>
-      <button class="primary" :disabled="busy || !ready" data-testid="disclosure-ask" @click="ask">
+      <button class="primary" :disabled="!ready" data-testid="disclosure-ask" @click="ask">
         {{ $t(alone ? 'partners.ask_alone' : 'partners.ask') }}
       </button>
     </template>

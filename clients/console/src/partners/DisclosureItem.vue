@@ -7,7 +7,7 @@ import { useMap } from '../map/store'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { ask } from '../ui/ask'
-import { useBusy } from '../ui/busy'
+import { attempt } from '../ui/fault'
 import { now, stamp } from '../ui/time'
 import { del, post } from '../wire/http'
 import type { Disclosure, DisclosureList, PartnerInfo } from '../wire/types'
@@ -18,7 +18,6 @@ const props = defineProps<{ item: Disclosure; partner: PartnerInfo; rules: Discl
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
 const [record, duty, session, map] = [useRecord(), useDuty(), useSession(), useMap()]
-const { busy, run } = useBusy()
 const note = ref('')
 const stage = computed(() => stageOf(props.item, now.value))
 const needsOther = computed(() => props.item.by === session.me?.user?.name && !props.rules.alone)
@@ -49,11 +48,11 @@ const bounds = computed(() => {
   ].filter(Boolean).join(' · ')
 })
 
-const approve = () => run(async () => {
+const approve = () => attempt(async () => {
   await post(`/disclosures/${props.item.id}/approve`, { note: note.value })
   emit('changed')
 })
-const withdraw = () => run(async () => {
+const withdraw = () => attempt(async () => {
   const isJoint = props.partner.link && props.item.kinds.includes('speech')
   const question = (isJoint ? t('partners.ends_joint') : '') + t('partners.withdraw_sure')
   if (await ask(question, t('partners.withdraw'), true)) await del(`/disclosures/${props.item.id}`)
@@ -86,7 +85,7 @@ const withdraw = () => run(async () => {
           :aria-label="$t('partners.why')"
         />
         <button
-          class="primary" :disabled="busy || (needsOther && !note.trim())" data-testid="disclosure-approve"
+          class="primary" :disabled="(needsOther && !note.trim())" data-testid="disclosure-approve"
           @click="approve"
         >
           {{ $t(needsOther ? 'partners.go_ahead' : 'partners.approve') }}
@@ -94,7 +93,7 @@ const withdraw = () => run(async () => {
       </template>
     </template>
     <button
-      v-if="stage === 'waits' || stage === 'in_force'" :disabled="busy" data-testid="disclosure-withdraw"
+      v-if="stage === 'waits' || stage === 'in_force'" data-testid="disclosure-withdraw"
       @click="withdraw"
     >
       {{ $t('partners.withdraw') }}

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useBusy } from '../ui/busy'
 import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 import { toast } from '../ui/toast'
@@ -15,11 +14,10 @@ const ways = ['account', 'invite', 'accept'] as const
 const way = ref<typeof ways[number]>('account')
 const [name, invitation, addresses] = [ref(''), ref(''), ref('')]
 const made = ref<PartnerReply>()
-const { busy, run } = useBusy()
 const ready = computed(() => !!name.value.trim() && (way.value !== 'accept' || !!invitation.value.trim()))
 const handOut = computed(() => made.value?.invitation ?? `${location.origin}/partner.html#${made.value?.secret}`)
 
-const add = () => run(async () => {
+const add = () => attempt(async () => {
   const reply = await post<PartnerReply>('/partners', {
     name: name.value, kind: way.value === 'account' ? 'account' : 'site',
     invitation: way.value === 'accept' ? invitation.value : undefined,
@@ -62,7 +60,7 @@ async function copy(): Promise<void> {
     </form>
     <template #actions>
       <button v-if="made" class="primary" @click="copy">{{ $t('partners.copy') }}</button>
-      <button v-else class="primary" form="add-partner" :disabled="busy || !ready" data-testid="partner-save">
+      <button v-else class="primary" form="add-partner" :disabled="!ready" data-testid="partner-save">
         {{ $t('partners.add') }}
       </button>
     </template>

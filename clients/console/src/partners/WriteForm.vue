@@ -40,7 +40,7 @@ async function write(): Promise<void> {
       :placeholder="$t('partners.text')" :aria-label="$t('partners.text')"
     />
     <label v-if="group?.exercises"><input v-model="exercise" type="checkbox" />{{ $t('partners.is_exercise') }}</label>
-    <button class="primary" :disabled="busy">{{ $t('partners.send') }}</button>
+    <button class="primary">{{ $t('partners.send') }}</button>
   </form>
   <p v-if="failed" class="bad" role="alert">{{ $t('partners.unsent', { why: failed }) }}</p>
 </template>

@@ -5,6 +5,7 @@ import '../style/base.css'
 import { useDrafts } from '../ui/drafts'
 import { keepPage } from '../ui/drop'
 import { storedSettings } from '../ui/settings'
+import { dropSecondPresses } from '../ui/once'
 import { nodes } from '../wire/nodes'
 import PartnerScreen from './PartnerScreen.vue'
 
@@ -26,6 +27,7 @@ addEventListener('hashchange', () => location.reload()) // another link was open
 document.documentElement.dataset.theme = matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light'
 showIn(storedSettings().locale, 'window.partner')
 keepPage()
+dropSecondPresses(window)
 const pinia = createPinia()
 useDrafts(pinia).open(`link ${nodes.token.slice(-4)}`) // enough to tell links apart, but too little to use one
 createApp(PartnerScreen).use(pinia).use(i18n).mount('#app')

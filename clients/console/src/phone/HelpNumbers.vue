@@ -7,7 +7,7 @@ const account = useAccount()
 </script>
 
 <template>
-  <p class="numbers" data-testid="help-numbers">
+  <p class="numbers" data-testid="help-numbers" data-always>
     <a v-for="x in helpNumbers(account.duty)" :key="x.number" :href="`tel:${x.number}`" :aria-label="`${alertWords.call} ${x.label}`">
       {{ x.label }}
     </a>

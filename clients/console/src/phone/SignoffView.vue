@@ -13,7 +13,7 @@ const waiting = computed(() => store.list.filter((x) => x.may_sign))
 const id = ref(waiting.value[0]?.id)
 const request = computed(() => waiting.value.find((x) => x.id === id.value))
 const others = computed(() => waiting.value.filter((x) => x.id !== id.value))
-const [note, done, failed, busy] = [ref(''), ref(''), ref(''), ref(false)]
+const [note, done, failed] = [ref(''), ref(''), ref('')]
 /** A request has come since the last decision. "Signed off" must not seem to be about that one. */
 const newcomer = ref(false)
 watch(others, (list, before) => {
@@ -29,12 +29,10 @@ function choose(next: string): void {
 async function decide(decision: 'sign' | 'reject'): Promise<void> {
   const texts = words.value.signoff
   const { title } = request.value!
-  busy.value = true
   try {
     await store.decide(request.value!, decision, note.value)
     done.value = `${decision === 'sign' ? texts.signed : texts.rejected}：${title}`
   } catch (err) { failed.value = err instanceof WireError && !err.transient ? texts.refused : texts.unanswered }
-  busy.value = false
 }
 </script>
 
@@ -50,17 +48,17 @@ async function decide(decision: 'sign' | 'reject'): Promise<void> {
       <input v-model="note" maxlength="150" :placeholder="words.signoff.note" :aria-label="words.signoff.note" />
       <p v-if="failed || request.outdated" class="bad" role="alert">{{ failed || words.signoff.refused }}</p>
       <p class="decisions">
-        <button :disabled="busy" data-testid="signoff-reject" @click="decide('reject')">
+        <button data-testid="signoff-reject" @click="decide('reject')">
           {{ words.signoff.reject }}
         </button>
-        <button class="primary" :disabled="busy || request.outdated" data-testid="signoff-sign" @click="decide('sign')">
+        <button class="primary" :disabled="request.outdated" data-testid="signoff-sign" @click="decide('sign')">
           {{ words.signoff.sign }}
         </button>
       </p>
     </template>
     <h3 v-if="others.length" class="bad" role="alert">{{ words.signoff.others(others.length) }}</h3>
     <p v-for="x in others" :key="x.id">
-      <button :disabled="busy" @click="choose(x.id)">{{ x.title }} ›</button>
+      <button @click="choose(x.id)">{{ x.title }} ›</button>
     </p>
   </section>
 </template>

@@ -43,7 +43,8 @@ async function choose(activity: Activity) {
   <div class="statuses" role="radiogroup" :aria-label="words.status.title">
     <button
       v-for="a in activities" :key="a" role="radio" :aria-checked="!unsent && a === atSite"
-      :class="[a, { unsent: a === unsent }]" :data-testid="`status-${a}`" @click="choose(a)"
+      :class="[a, { unsent: a === unsent }]" :data-testid="`status-${a}`"
+      :data-always="a === 'needs_support' || undefined" @click="choose(a)"
     >
       {{ words.status[a] }}<small v-if="a === unsent">{{ words.box.title }}</small>
     </button>

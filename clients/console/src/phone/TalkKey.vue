@@ -104,7 +104,8 @@ watch(() => view.state, (now, before) => {
 
 <template>
   <button
-    class="key" :class="[look, { slim }]" data-testid="ptt" :data-state="view.state" :title="words.talk.aria" @pointerdown.prevent="down" @pointerup="up"
+    class="key" :class="[look, { slim }]" data-testid="ptt" data-hold :data-state="view.state"
+    :title="words.talk.aria" @pointerdown.prevent="down" @pointerup="up"
     @pointercancel="up" @lostpointercapture="up" @touchstart.prevent @contextmenu.prevent @keydown.enter.prevent="$event.repeat || floor.held.press('enter')"
   >
     <span class="disc"><Icon name="mic" /></span>

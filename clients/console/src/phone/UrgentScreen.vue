@@ -153,8 +153,8 @@ watch(() => asked.list[0]?.id, (id, _, onCleanup) => {
       <OrderList :orders="stillStanding" />
       <MoreBelow />
     </div>
-    <div class="reply">
-      <HeadCount v-if="item.kind === 'order'" ref="headCount" :key="item.id" :order="item.id" with-confirmation />
+    <div :key="`reply ${item.id}`" class="reply">
+      <HeadCount v-if="item.kind === 'order'" ref="headCount" :order="item.id" with-confirmation />
       <button class="confirm" data-testid="confirm" @click="confirm">{{ buttonLabel }}</button>
     </div>
     <UrgentKeys />

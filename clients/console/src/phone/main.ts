@@ -1,7 +1,9 @@
 import { createPinia } from 'pinia'
 import { createApp, watch } from 'vue'
 import base from '../style/base.css?inline'
+import { dropSecondPresses } from '../ui/once'
 import { useSettings } from '../ui/settings'
+import { keepStill } from '../ui/still'
 import { useTheme } from '../ui/theme'
 import { nodes } from '../wire/nodes'
 import across from './across.css?inline'
@@ -22,4 +24,6 @@ const app = createApp(PocketPage).use(createPinia())
 useTheme()
 watch(() => useSettings().locale, (l) => { document.documentElement.lang = l; document.title = words.value.name }, { immediate: true })
 useSaved().begin()
+dropSecondPresses(window)
+keepStill(document.body, '.urgent .confirm') // nobody confirms what has just come up under their finger
 app.mount('#app')

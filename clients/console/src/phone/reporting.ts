@@ -107,11 +107,9 @@ export const useReporting = defineStore('reporting', () => {
       supplies: kind.value.supplies ? filled(draft.supplies) : {}, details: pickFilled(kind.value.details, draft.details),
     }
   }
-  let sending = false
   /** Queues the text, then each photo separately, so that photos don't delay it. True if the text was stored. */
   async function send(): Promise<boolean> {
-    if (sending || !ready.value) return false
-    sending = true
+    if (!ready.value) return false
     let report: ID | undefined
     try {
       report = await outbox.write({ kind: 'report', thread: draft.thread ?? newID(), stage: draft.stage, form: form() })
@@ -120,7 +118,6 @@ export const useReporting = defineStore('reporting', () => {
       for (const photo of taken) await outbox.write({ kind: 'report_photo', report, files: 1, fit: true }, [photo])
       full.value = false
     } catch { full.value = true }
-    sending = false
     return !!report
   }
   /** A revoked phone keeps no copy of the record. */

@@ -19,7 +19,6 @@ const gateways = ref<ExerciseGateway[]>([])
 const chosenGateways = ref<string[]>([])
 const picker = ref<HTMLInputElement>()
 const failed = ref('')
-const busy = ref(false)
 const inForce = computed(() => realThings().join('、'))
 void attempt(async () => { gateways.value = await all('/exercises/gateways') })
 
@@ -32,7 +31,6 @@ async function scenario(): Promise<string | undefined> {
   return btoa(Array.from(new Uint8Array(octets), (b) => String.fromCharCode(b)).join(''))
 }
 async function begin() {
-  busy.value = true
   try {
     const x = await post<Exercise>('/exercises', {
       name: name.value,
@@ -43,7 +41,6 @@ async function begin() {
     store.chosen = { kind: 'exercise', id: x.id }
     emit('close')
   } catch (err) { failed.value = refusal(err) }
-  busy.value = false
 }
 </script>
 
@@ -72,7 +69,7 @@ async function begin() {
       <p v-if="failed" class="bad" role="alert">{{ failed }}</p>
     </form>
     <template #actions>
-      <button :class="inForce ? 'danger' : 'primary'" form="exercise-form" :disabled="busy" data-testid="exercise-start">
+      <button :class="inForce ? 'danger' : 'primary'" form="exercise-form" data-testid="exercise-start">
         {{ $t(inForce ? 'exercise.start_anyway' : 'exercise.start') }}
       </button>
     </template>

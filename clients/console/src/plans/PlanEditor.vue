@@ -25,7 +25,6 @@ const [{ value: draft }, kept] = useDraft(`plan ${props.plan?.id ?? props.conten
 }, !!props.plan)
 /** The index of the expanded step, or -1. */
 const opened = ref(-1)
-const saving = ref(false)
 const failed = ref('')
 const ownNames = computed(() => [...draft.roles.map((r) => r.name), ...draft.steps.filter((s) => s.kind === 'group').map((s) => s.title)])
 
@@ -42,7 +41,6 @@ async function save() {
   const content: PlanContent = {
     ...draft, steps: draft.steps.map(tidy), levels: draft.levels.filter((l) => l.trigger || l.signer),
   }
-  saving.value = true
   try {
     const saved = await (props.plan ? put<Plan>(`/plans/${props.plan.id}`, { version: props.plan.version, content }) : post<Plan>('/plans', { content }))
     store.chosen = { kind: 'plan', id: saved.id }
@@ -53,7 +51,6 @@ async function save() {
     // Expand the step that the server's error names.
     opened.value = Number(/step (\d+) /.exec(failed.value)?.[1] ?? 0) - 1
   }
-  saving.value = false
 }
 async function discard() {
   if (kept.changed && !await ask(t('plans.discard_ask'), t('plans.discard'), true)) return
@@ -107,7 +104,7 @@ async function discard() {
       <button data-testid="plan-add-step" @click="add">{{ $t('plans.add_step') }}</button>
       <span class="grow bad" role="alert">{{ failed }}</span>
       <button @click="discard">{{ $t('ui.cancel') }}</button>
-      <button class="primary" form="plan-form" :disabled="saving || !draft.steps.length" data-testid="plan-save">
+      <button class="primary" form="plan-form" :disabled="!draft.steps.length" data-testid="plan-save">
         {{ plan ? $t('plans.save_as', { n: plan.version + 1 }) : $t('ui.save') }}
       </button>
     </template>

@@ -1,10 +1,9 @@
 <script setup lang="ts">
-import { useBusy } from '../ui/busy'
+import { attempt } from '../ui/fault'
 import type { Action } from './matter'
 
 const { action } = defineProps<{ action: Action }>()
-const { run } = useBusy()
-const act = () => run(async () => { await action.run() })
+const act = () => attempt(async () => { await action.run() })
 </script>
 
 <template>

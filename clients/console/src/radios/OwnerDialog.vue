@@ -2,7 +2,7 @@
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRecord } from '../record/store'
-import { useBusy } from '../ui/busy'
+import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 import { toast } from '../ui/toast'
 import UnitField from '../ui/UnitField.vue'
@@ -13,7 +13,6 @@ import { giveRadio, mayTake } from './owners'
 const props = defineProps<{ radio: Radio }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
-const { busy, run } = useBusy()
 const unit = ref<Num>()
 async function save(): Promise<void> {
   const owner = unit.value
@@ -26,7 +25,7 @@ async function save(): Promise<void> {
 
 <template>
   <Modal :title="$t('radios.one', { radio: digitsOf(radio) })" @close="emit('close')">
-    <form id="radio-owner" class="form" @submit.prevent="run(save)">
+    <form id="radio-owner" class="form" @submit.prevent="attempt(save)">
       <label class="field">
         <span>{{ $t('radios.owner') }}</span>
         <UnitField v-model="unit" required autofocus :placeholder="$t('ui.find')" data-testid="radio-owner" />
@@ -34,7 +33,7 @@ async function save(): Promise<void> {
     </form>
     <template #actions>
       <button @click="emit('close')">{{ $t('ui.cancel') }}</button>
-      <button class="primary" form="radio-owner" :disabled="busy" data-testid="radio-owner-save">{{ $t('ui.save') }}</button>
+      <button class="primary" form="radio-owner" data-testid="radio-owner-save">{{ $t('ui.save') }}</button>
     </template>
   </Modal>
 </template>

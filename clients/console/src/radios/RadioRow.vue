@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { ago } from '../map/words'
-import { useBusy } from '../ui/busy'
+import { attempt } from '../ui/fault'
 import { minute, stamp } from '../ui/time'
 import type { Radio, Verb } from '../wire/types'
 import { digitsOf } from './number'
@@ -11,7 +11,6 @@ import { useRadios } from './store'
 const props = defineProps<{ radio: Radio; stale?: boolean }>()
 const emit = defineEmits<{ called: [] }>()
 const radios = useRadios()
-const { busy: dialling, run } = useBusy()
 const outcome = computed(() => radios.outcomeOf(props.radio))
 const state = computed(() => {
   if (props.stale || props.radio.registered === undefined) return 'unknown'
@@ -22,7 +21,7 @@ async function call(): Promise<void> {
   emit('called')
 }
 // A command that waits doesn't hold up a call.
-const press = (verb: Verb) => (verb === 'call' ? run(call) : radios.command(props.radio, verb))
+const press = (verb: Verb) => (verb === 'call' ? attempt(call) : radios.command(props.radio, verb))
 </script>
 
 <template>
@@ -40,7 +39,7 @@ const press = (verb: Verb) => (verb === 'call' ? run(call) : radios.command(prop
     <div class="row">
       <button
         v-for="verb in radios.verbsOf(radio)" :key="verb" class="small" :data-testid="`radio-${verb}`"
-        :disabled="verb === 'call' ? dialling : outcome?.waiting" @click="press(verb)"
+        :disabled="verb !== 'call' && outcome?.waiting" @click="press(verb)"
       >
         {{ $t(`radios.verb.${verb}`) }}
       </button>

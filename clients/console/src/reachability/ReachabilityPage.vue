@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { useCard } from '../card/store'
 import { usePolled } from '../roster/polled'
 import { ask } from '../ui/ask'
-import { useBusy } from '../ui/busy'
+import { attempt } from '../ui/fault'
 import VerdictBar from '../ui/VerdictBar.vue'
 import { post, query } from '../wire/http'
 import type { PersonReach, Reachability } from '../wire/types'
@@ -20,7 +20,6 @@ const filters = {
 }
 const { t } = useI18n()
 const card = useCard()
-const { busy, run } = useBusy()
 const [text, filter, shown] = [ref(''), ref<keyof typeof filters>('all'), ref(ROWS)]
 const { data, failed, load } =
   usePolled<Reachability>(() => '/reachability' + query({ q: text.value }), (last) => (last?.testing ? 3000 : 15000))
@@ -36,13 +35,13 @@ function testsOf(p: PersonReach, m: Medium) {
   const tests = (p.tests ?? []).filter((x) => x.means === m)
   return tests.filter((x, i) => !i || x === tests.find((y) => y.outcome && y.outcome !== 'dropped'))
 }
-const test = (means: Medium, whom: PersonReach[]) => run(async () => {
+const test = (means: Medium, whom: PersonReach[]) => attempt(async () => {
   const question = t(`reachability.ask_${means}`, { n: whom.length })
   if (whom.length > 1 && !await ask(question, t(`reachability.${means}`))) return
   await post('/reach-tests', { means, units: whom.map((p) => p.unit) })
   await load()
 })
-const stop = () => run(() => post('/reach-tests/stop').then(load))
+const stop = () => attempt(() => post('/reach-tests/stop').then(load))
 </script>
 
 <template>
@@ -61,10 +60,10 @@ const stop = () => run(() => post('/reach-tests/stop').then(load))
         </button>
       </div>
       <input v-model.lazy="text" class="grow" :placeholder="$t('reachability.find')" :aria-label="$t('ui.search')" />
-      <button v-if="data?.testing" class="danger" :disabled="busy" @click="stop">
+      <button v-if="data?.testing" class="danger" @click="stop">
         {{ $t('reachability.stop', { n: data.testing }) }}
       </button>
-      <button v-for="m in media" :key="m" :disabled="busy || !reachedBy(m).length" @click="test(m, reachedBy(m))">
+      <button v-for="m in media" :key="m" :disabled="!reachedBy(m).length" @click="test(m, reachedBy(m))">
         {{ $t(`reachability.all_${m}`, { n: reachedBy(m).length }) }}
       </button>
     </div>
@@ -82,7 +81,7 @@ const stop = () => run(() => post('/reach-tests/stop').then(load))
             <td v-else>{{ p.means?.map((m) => $t(`warnings.means.${m}`)).join('、') }}</td>
             <td v-for="m in media" :key="m">
               <div class="row">
-                <button v-if="p.means?.includes(m)" class="small" :disabled="busy" @click="test(m, [p])">
+                <button v-if="p.means?.includes(m)" class="small" @click="test(m, [p])">
                   {{ $t(`reachability.${m}`) }}
                 </button>
                 <div><TestResult v-for="x in testsOf(p, m)" :key="x.id" :test="x" /></div>

@@ -8,12 +8,8 @@ import Modal from '../ui/Modal.vue'
 const props = defineProps<{ title: string; label: string; start?: string; optional?: boolean; save: (text: string) => Promise<unknown> }>()
 const emit = defineEmits<{ close: [] }>()
 const text = ref(props.start ?? '')
-const busy = ref(false)
 async function submit() {
-  if (busy.value) return
-  busy.value = true
   if (await attempt(() => props.save(visible(text.value)))) emit('close')
-  busy.value = false
 }
 </script>
 
@@ -23,7 +19,7 @@ async function submit() {
       <label class="field"><span>{{ label }}</span><input v-model="text" autofocus :maxlength="optional ? 500 : 40" data-testid="line" /></label>
     </form>
     <template #actions>
-      <button form="report-line" class="primary" data-testid="line-save" :disabled="busy || (!optional && !text.trim())">{{ title }}</button>
+      <button form="report-line" class="primary" data-testid="line-save" :disabled="(!optional && !text.trim())">{{ title }}</button>
     </template>
   </Modal>
 </template>

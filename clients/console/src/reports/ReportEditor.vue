@@ -13,7 +13,6 @@ import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 import { fromField, now, toField } from '../ui/time'
 import { WireError, get, post, put } from '../wire/http'
-import { newID } from '../wire/id'
 import type { IncidentReports, Report, ReportForm } from '../wire/types'
 import FieldNews from './FieldNews.vue'
 import { dueOf, higherLevel, nextStage, prefilled, urgency } from './next'
@@ -81,7 +80,6 @@ function form(): ReportForm {
     text: fields.text?.trim(), measures: fields.measures?.trim(), trend: fields.trend?.trim(), requests: fields.requests?.trim(),
   }
 }
-let requestID = newID()
 /** The stored draft that saving replaces, if any. */
 let storedDraft = props.draft
 /** On a conflict with somebody else's draft the form stays open, and saving again replaces that draft. */
@@ -90,13 +88,12 @@ async function saveDraft(): Promise<void> {
   try {
     const r = storedDraft
       ? await put<Report>(`/reports/${storedDraft.id}`, { ...body, revision: storedDraft.revision })
-      : await post<Report>('/reports', { ...body, incident: props.of?.incident.id }, requestID)
+      : await post<Report>('/reports', { ...body, incident: props.of?.incident.id })
     reports.chosen = r.incident
     await reports.reload() // the sheet must open with this revision
     reports.reviewing = reports.signs ? r.id : undefined
   } catch (err) {
     if (!(err instanceof WireError) || err.transient) throw err
-    requestID = newID() // a refused request can't be repeated under the same ID
     if (!['revision_conflict', 'draft_exists', 'report_signed', 'report_unknown'].includes(err.reason) || !props.of) throw err
     storedDraft = (await get<IncidentReports>(`/incidents/${props.of.incident.id}/reports`)).reports.find((r) => r.state === 'draft')
     throw new WireError('conflict', storedDraft ? 'draft_changed' : 'draft_gone')

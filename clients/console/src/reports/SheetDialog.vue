@@ -24,22 +24,17 @@ const signer = ref(session.me?.unit.name ?? '')
 /** Signing names this revision, so that it fails if somebody else has changed the draft meanwhile. */
 const reviewedRevision = ref(props.report.revision)
 const signing = computed(() => props.report.state === 'draft' && reports.signs)
-const busy = ref(false)
 async function sign() {
-  busy.value = true
   if (await attempt(() => post(`/reports/${props.report.id}/sign`, {
     revision: reviewedRevision.value, signer: cleanName(signer.value),
   }))) await reports.reload()
   reviewedRevision.value = props.report.revision
-  busy.value = false
 }
-const [saving, lackingPhotos] = [ref(false), ref(0)]
+const lackingPhotos = ref(0)
 async function saveForWord() {
-  saving.value = true
   const paper = paperOf(props.report, reports.rules, reports.kinds)
   const photos = await Promise.all((props.report.form.photos ?? []).map(photoOf))
   lackingPhotos.value = photos.filter((x) => !x.image).length
-  saving.value = false
   save(URL.createObjectURL(wordFile(paper, photos)), `${paper.marks}${paper.title}${paper.stage}.docx`)
 }
 const ownWindow = useWindow()
@@ -51,7 +46,7 @@ const print = () => ownWindow.print()
     <div class="row tools noprint">
       <template v-if="signing">
         <label class="inline">{{ $t('reports.signer') }}<input v-model="signer" maxlength="20" size="10" data-testid="report-signer" /></label>
-        <button class="primary" data-testid="report-sign" :disabled="busy || !signer.trim()" @click="sign">{{ $t('reports.sign') }}</button>
+        <button class="primary" data-testid="report-sign" :disabled="!signer.trim()" @click="sign">{{ $t('reports.sign') }}</button>
         <small class="dim">{{ $t('reports.sign_hint') }}</small>
       </template>
       <b v-else-if="report.signed && !report.incoming" class="good" data-testid="report-signed">
@@ -59,7 +54,7 @@ const print = () => ownWindow.print()
       </b>
       <span class="grow"></span>
       <button v-if="signing" @click="emit('close'); emit('edit')">{{ $t('ui.edit') }}</button>
-      <button v-if="session.has('export')" data-testid="report-docx" :disabled="saving" @click="saveForWord">
+      <button v-if="session.has('export')" data-testid="report-docx" @click="saveForWord">
         <Icon name="down" /> {{ $t('docx.save') }}
       </button>
       <button data-testid="report-print" @click="print"><Icon name="print" /> {{ $t('ui.print') }}</button>

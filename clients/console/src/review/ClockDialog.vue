@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed, reactive, ref } from 'vue'
-import { useBusy } from '../ui/busy'
+import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 import { del, put } from '../wire/http'
 import type { ID, TimelineShare } from '../wire/types'
@@ -8,7 +8,6 @@ import type { ID, TimelineShare } from '../wire/types'
 /** Asks how wrong a gathered site's clock was during the timeline. */
 const props = defineProps<{ timeline: ID; share: TimelineShare }>()
 const emit = defineEmits<{ close: []; saved: [] }>()
-const { busy, run } = useBusy()
 const path = `/timelines/${props.timeline}/clocks/${props.share.site}`
 const before = Math.round((props.share.ahead ?? 0) / 1000)
 const sign = ref(before < 0 ? -1 : 1)
@@ -18,11 +17,11 @@ const parts = reactive({
 })
 /** An emptied field holds '', which counts as 0. */
 const seconds = computed(() => 86400 * parts.d + 3600 * parts.h + 60 * parts.m + 1 * parts.s)
-const save = () => run(async () => {
+const save = () => attempt(async () => {
   await put(path, { ahead: sign.value * seconds.value * 1000 })
   emit('saved')
 })
-const drop = () => run(async () => {
+const drop = () => attempt(async () => {
   await del(path)
   emit('saved')
 })
@@ -44,8 +43,8 @@ const drop = () => run(async () => {
       <small class="dim">{{ $t('review.entered.hint') }}</small>
     </form>
     <template #actions>
-      <button v-if="share.entered" :disabled="busy" @click="drop">{{ $t('review.entered.drop') }}</button>
-      <button class="primary" form="review-clock" :disabled="busy" data-testid="clock-save">
+      <button v-if="share.entered" @click="drop">{{ $t('review.entered.drop') }}</button>
+      <button class="primary" form="review-clock" data-testid="clock-save">
         {{ $t('review.save') }}
       </button>
     </template>

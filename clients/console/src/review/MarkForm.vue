@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed, watch } from 'vue'
-import { useBusy } from '../ui/busy'
+import { attempt } from '../ui/fault'
 import { useDraft } from '../ui/draft'
 import { clock } from '../ui/time'
 import { post } from '../wire/http'
@@ -11,14 +11,13 @@ import type { Player } from './player/player'
 /** Adds a note to the moment at which its writer began to type, since the player may run on. */
 const props = defineProps<{ timeline: ID; player: Player }>()
 const emit = defineEmits<{ added: [] }>()
-const { busy, run } = useBusy()
 const [text, draft] = useDraft(`mark ${props.timeline}`, () => '')
 const [begun, moment] = useDraft<{ at: number; key: ID } | undefined>(`mark's moment ${props.timeline}`, () => undefined)
 watch(text, (now) => {
   begun.value = now ? begun.value ?? { at: Math.ceil(props.player.at.value), key: newID() } : undefined
 }, { flush: 'sync' })
 const time = computed(() => clock(begun.value?.at ?? Math.floor(props.player.at.value / 1000) * 1000))
-const add = () => run(async () => {
+const add = () => attempt(async () => {
   if (!begun.value || !text.value.trim()) return
   await post(`/timelines/${props.timeline}/marks`, { at: begun.value.at, text: text.value }, begun.value.key)
   draft.clear()
@@ -34,7 +33,7 @@ const add = () => run(async () => {
       :aria-label="$t('review.mark_hint')"
       data-testid="review-mark-text"
     />
-    <button class="small" :disabled="busy || !text.trim()">{{ $t('review.mark', { at: time }) }}</button>
+    <button class="small" :disabled="!text.trim()">{{ $t('review.mark', { at: time }) }}</button>
   </form>
 </template>
 

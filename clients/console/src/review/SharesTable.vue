@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
-import { useBusy } from '../ui/busy'
+import { attempt } from '../ui/fault'
 import { octets } from '../ui/time'
 import { post } from '../wire/http'
 import type { TimelineOverview, TimelineShare } from '../wire/types'
@@ -12,13 +12,12 @@ import { clockOf, moment, reasonOf } from './words'
 const props = defineProps<{ overview: TimelineOverview }>()
 const emit = defineEmits<{ changed: [] }>()
 const MAX_GATHERED = 256
-const { busy, run } = useBusy()
 const able = computed(() => props.overview.below.filter((s) => s.state !== 'older'))
 const preset = able.value.length <= MAX_GATHERED ? able.value : able.value.filter((s) => s.child || s.asked)
 const chosen = ref(preset.map((s) => s.site))
 const [media, find] = [ref(true), ref('')]
 const shown = computed(() => props.overview.below.filter((s) => s.name.includes(find.value.trim())))
-const ask = () => run(async () => {
+const ask = () => attempt(async () => {
   await post(`/timelines/${props.overview.timeline.id}/gather`, { sites: chosen.value, media: media.value })
   emit('changed')
 })
@@ -36,7 +35,7 @@ const levelOf = ({ state }: TimelineShare) =>
 <template>
   <section class="panel col shares">
     <div class="row">
-      <button class="primary" :disabled="busy || !chosen.length || tooMany" data-testid="review-gather" @click="ask">
+      <button class="primary" :disabled="!chosen.length || tooMany" data-testid="review-gather" @click="ask">
         {{ $t('review.gather', { n: chosen.length }) }}
       </button>
       <label class="inline"><input v-model="media" type="checkbox" /> {{ $t('review.with_media') }}</label>

@@ -1,27 +1,24 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
-import { useBusy } from '../ui/busy'
+import { attempt } from '../ui/fault'
 import DateField from '../ui/DateField.vue'
 import Modal from '../ui/Modal.vue'
 import { fromField, now, toField } from '../ui/time'
 import { post, put } from '../wire/http'
-import { newID } from '../wire/id'
 import type { Timeline } from '../wire/types'
 
 /** Makes the timeline of a period, or changes a timeline's title and span. */
 const props = defineProps<{ timeline?: Timeline }>()
 const emit = defineEmits<{ close: []; saved: [Timeline] }>()
-const { busy, run } = useBusy()
 const old = props.timeline
 const title = ref(old?.title ?? '')
 const [from, to] = [ref(toField(old?.from ?? now.value - 12 * 3600e3)), ref(old?.to ? toField(old.to) : '')]
 const backwards = computed(() => !!to.value && to.value <= from.value)
-const key = newID()
 /** A field starts with whole minutes, so an untouched one keeps its exact time. */
 const timeOf = (text: string, before?: number) => (before && toField(before) === text ? before : fromField(text))
-const save = () => run(async () => {
+const save = () => attempt(async () => {
   const body = { title: title.value, from: timeOf(from.value, old?.from), to: timeOf(to.value, old?.to) }
-  emit('saved', await (old ? put<Timeline>(`/timelines/${old.id}`, body) : post<Timeline>('/timelines', body, key)))
+  emit('saved', await (old ? put<Timeline>(`/timelines/${old.id}`, body) : post<Timeline>('/timelines', body)))
 })
 </script>
 
@@ -38,7 +35,7 @@ const save = () => run(async () => {
     </form>
     <template #actions>
       <button
-        class="primary" form="review-span" :disabled="busy || backwards || !title.trim()" data-testid="review-save"
+        class="primary" form="review-span" :disabled="backwards || !title.trim()" data-testid="review-save"
       >
         {{ $t('review.save') }}
       </button>

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { ref } from 'vue'
 import { useRecord } from '../record/store'
-import { useBusy } from '../ui/busy'
+import { attempt } from '../ui/fault'
 import DateField from '../ui/DateField.vue'
 import Modal from '../ui/Modal.vue'
 import { fromField, now, toField } from '../ui/time'
@@ -12,11 +12,10 @@ import { usePolled } from './polled'
 
 const emit = defineEmits<{ changed: [] }>()
 const record = useRecord()
-const { busy, run } = useBusy()
 const { data, failed, load } = usePolled<List<Absence>>(() => '/absences')
 const form = ref<{ unit?: Num; stand_in?: Num; from: string; to: string }>()
 const begin = () => { form.value = { from: toField(now.value), to: toField(now.value + 24 * 3600e3) } }
-const change = (request: () => Promise<unknown>) => run(async () => {
+const change = (request: () => Promise<unknown>) => attempt(async () => {
   await request()
   form.value = undefined
   emit('changed')
@@ -39,7 +38,7 @@ const moment = (ms: number) => toField(ms).slice(5).replace('T', ' ')
         <b>{{ record.nameOf(a.unit) }}</b> → {{ a.stand_in ? record.nameOf(a.stand_in) : $t('roster.by_deputy') }}<br />
         <small class="dim">{{ moment(a.from) }} – {{ moment(a.to) }}</small>
       </span>
-      <button class="small" :disabled="busy" @click="change(() => del(`/absences/${a.id}`))">
+      <button class="small" @click="change(() => del(`/absences/${a.id}`))">
         {{ $t('roster.back') }}
       </button>
     </div>
@@ -55,7 +54,7 @@ const moment = (ms: number) => toField(ms).slice(5).replace('T', ' ')
           <UnitField v-model="form.stand_in" book own :placeholder="$t('roster.stand_in_hint')" />
         </label>
       </form>
-      <template #actions><button class="primary" form="absence" :disabled="busy">{{ $t('ui.save') }}</button></template>
+      <template #actions><button class="primary" form="absence">{{ $t('ui.save') }}</button></template>
     </Modal>
   </section>
 </template>

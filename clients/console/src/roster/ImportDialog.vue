@@ -1,8 +1,7 @@
 <script setup lang="ts">
 import { reactive, ref, shallowRef, watch } from 'vue'
 import { useRecord } from '../record/store'
-import { useBusy } from '../ui/busy'
-import { explain } from '../ui/fault'
+import { attempt, explain } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 import UnitField from '../ui/UnitField.vue'
 import { send } from '../wire/http'
@@ -14,7 +13,6 @@ import ShiftTable from './ShiftTable.vue'
 const props = defineProps<{ file: File }>()
 const emit = defineEmits<{ close: []; saved: [name: string] }>()
 const record = useRecord()
-const { busy, run } = useBusy()
 const options = reactive({ name: '', day: '08:00', night: '20:00' })
 const chosen = ref<Record<string, Num | undefined>>({})
 /** What the user says that unknown headings mean. Once asked, a heading stays in sight. */
@@ -51,7 +49,7 @@ async function check(): Promise<void> {
 }
 watch(() => options.name, () => { chosen.value = {} })
 watch([options, chosen, headings], check, { immediate: true, deep: true })
-const apply = () => run(async () => {
+const apply = () => attempt(async () => {
   preview.value = await upload({ partial: preview.value?.incomplete ? '1' : '0' })
   if (preview.value.applied) emit('saved', preview.value.rosters![0].name)
 })
@@ -90,7 +88,7 @@ const apply = () => run(async () => {
     </div>
     <template #actions>
       <button
-        class="primary" :disabled="busy || !!failed || !preview?.rosters" data-testid="roster-apply" @click="apply"
+        class="primary" :disabled="!!failed || !preview?.rosters" data-testid="roster-apply" @click="apply"
       >
         {{ $t(preview?.incomplete ? 'roster.apply_partly' : 'roster.apply') }}
       </button>

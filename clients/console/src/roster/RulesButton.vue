@@ -2,7 +2,7 @@
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { ask } from '../ui/ask'
-import { useBusy } from '../ui/busy'
+import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 import { toast } from '../ui/toast'
 import { get, put } from '../wire/http'
@@ -12,17 +12,16 @@ import RuleTimes from './RuleTimes.vue'
 /** Opens the editor of the rules by which later warnings and call lists call people. */
 const MAX_RULES = 15
 const { t } = useI18n()
-const { busy, run } = useBusy()
 const policy = ref<CallPolicy>()
 const rows = ref<{ rule: WarningRule; duties: string }[]>([])
-const open = () => run(async () => {
+const open = () => attempt(async () => {
   policy.value = await get<CallPolicy>('/call-rules')
   rows.value = policy.value.rules.map((rule) => ({ rule, duties: rule.duties?.join('、') ?? '' }))
 })
 const add = () => rows.value.unshift({ rule: { ...policy.value!.lists, name: '', colours: ['yellow'] }, duties: '值班员' })
 const raise = (i: number) => rows.value.splice(i - 1, 2, rows.value[i], rows.value[i - 1])
 const words = (text: string) => text.replaceAll('＊', '*').split(/[\s、,，;；/]+/).filter(Boolean)
-const save = (edited: boolean) => run(async () => {
+const save = (edited: boolean) => attempt(async () => {
   if (!edited && !await ask(t('roster.rules.reset_ask'), t('roster.rules.reset'))) return
   const rules = rows.value.map((row) => ({ ...row.rule, duties: words(row.duties) }))
   await put('/call-rules', edited ? { ...policy.value, edited, rules } : { revision: policy.value?.revision })
@@ -32,7 +31,7 @@ const save = (edited: boolean) => run(async () => {
 </script>
 
 <template>
-  <button :disabled="busy" data-testid="rules-edit" @click="open">{{ $t('roster.rules.title') }}</button>
+  <button data-testid="rules-edit" @click="open">{{ $t('roster.rules.title') }}</button>
   <Modal v-if="policy" wide long :title="$t('roster.rules.title')" @close="policy = undefined">
     <form id="call-rules" class="col" @submit.prevent="save(true)">
       <p class="dim">{{ $t('roster.rules.hint') }}</p>
@@ -59,9 +58,9 @@ const save = (edited: boolean) => run(async () => {
       <section class="panel col"><b>{{ $t('roster.rules.lists') }}</b><RuleTimes v-model="policy.lists" /></section>
     </form>
     <template #actions>
-      <button v-if="policy.edited" :disabled="busy" @click="save(false)">{{ $t('roster.rules.reset') }}</button>
+      <button v-if="policy.edited" @click="save(false)">{{ $t('roster.rules.reset') }}</button>
       <button :disabled="rows.length >= MAX_RULES" @click="add">{{ $t('roster.rules.add') }}</button>
-      <button class="primary" form="call-rules" :disabled="busy">{{ $t('ui.save') }}</button>
+      <button class="primary" form="call-rules">{{ $t('ui.save') }}</button>
     </template>
   </Modal>
 </template>

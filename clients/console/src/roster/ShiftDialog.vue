@@ -2,7 +2,7 @@
 import { reactive } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { ask } from '../ui/ask'
-import { useBusy } from '../ui/busy'
+import { attempt } from '../ui/fault'
 import DateField from '../ui/DateField.vue'
 import Modal from '../ui/Modal.vue'
 import NumberPicker from '../people/NumberPicker.vue'
@@ -14,12 +14,11 @@ import type { DutyRoster, RosterShift } from '../wire/types'
 const props = defineProps<{ roster: DutyRoster; shift?: RosterShift }>()
 const emit = defineEmits<{ close: []; saved: [name: string] }>()
 const { t } = useI18n()
-const { busy, run } = useBusy()
 const form = reactive({
   name: props.roster.name, post: props.shift?.post ?? '值班员', units: props.shift?.units ?? [],
   from: toField(props.shift?.from ?? now.value), to: toField(props.shift?.to ?? now.value + 24 * 3600e3),
 })
-const change = (keeps: (s: RosterShift) => boolean, ...added: RosterShift[]) => run(async () => {
+const change = (keeps: (s: RosterShift) => boolean, ...added: RosterShift[]) => attempt(async () => {
   const old = props.shift ? props.roster : await get<DutyRoster>('/roster' + query({ name: form.name }))
   await put('/roster', { ...old, shifts: [...old.shifts.filter(keeps), ...added] })
   emit('saved', old.name)
@@ -49,10 +48,10 @@ async function dropPost(post: string): Promise<void> {
     </form>
     <template #actions>
       <template v-if="shift">
-        <button class="danger" :disabled="busy" @click="dropPost(shift.post)">{{ $t('roster.drop_post') }}</button>
-        <button class="danger" :disabled="busy" @click="change(isOther)">{{ $t('roster.drop_shift') }}</button>
+        <button class="danger" @click="dropPost(shift.post)">{{ $t('roster.drop_post') }}</button>
+        <button class="danger" @click="change(isOther)">{{ $t('roster.drop_shift') }}</button>
       </template>
-      <button class="primary" form="shift" :disabled="busy">{{ $t('ui.save') }}</button>
+      <button class="primary" form="shift">{{ $t('ui.save') }}</button>
     </template>
   </Modal>
 </template>

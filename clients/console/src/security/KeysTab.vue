@@ -18,7 +18,6 @@ const inGroups = ref(false)
 const until = ref('')
 const possible = ref<string[]>([])
 const fresh = ref<ProgramKeyReply>()
-const busy = ref(false)
 const load = () => attempt(async () => { keys.value = await all<ProgramKey>('/keys') })
 onMounted(load)
 watch(() => form.user, (user) => attempt(async () => {
@@ -33,13 +32,11 @@ function allows(k: ProgramKey): string {
 }
 
 async function create() {
-  busy.value = true
   await attempt(async () => {
     const request = { ...form, rights_only: !inGroups.value && !form.encoder, expires: fromField(until.value) }
     fresh.value = await post<ProgramKeyReply>('/keys', request)
     form.name = ''
   })
-  busy.value = false
   await load()
 }
 async function revoke(k: ProgramKey) {
@@ -72,7 +69,7 @@ async function revoke(k: ProgramKey) {
       <label v-for="r in possible" :key="r" class="row">
         <input v-model="form.rights" type="checkbox" :value="r" />{{ $t(`right.${r}`) }}
       </label>
-      <button class="primary" :disabled="busy" data-testid="key-create">{{ $t('program_keys.create') }}</button>
+      <button class="primary" data-testid="key-create">{{ $t('program_keys.create') }}</button>
     </form>
     <label v-if="fresh" class="row fresh">
       <b>{{ $t('program_keys.fresh', { name: fresh.key.name }) }}</b>

@@ -19,7 +19,7 @@ async function call() {
 </script>
 
 <template>
-  <button type="button" class="danger" data-testid="login-alert" :disabled="!user || !password" @click="call">
+  <button type="button" class="danger" data-testid="login-alert" data-always :disabled="!user || !password" @click="call">
     {{ $t('security.login_alert') }}
   </button>
   <b v-if="sent" role="status">{{ $t('security.login_alert_sent') }}</b>

@@ -9,14 +9,12 @@ const old = ref('')
 const fresh = ref('')
 const again = ref('')
 const error = ref('')
-const busy = ref(false)
 const differs = computed(() => again.value !== '' && again.value !== fresh.value)
 
 async function submit() {
   if (again.value && differs.value) return
-  busy.value = true
   error.value = ''
-  try { await session.changePassword(old.value, fresh.value) } catch (err) { error.value = explain(err) } finally { busy.value = false }
+  try { await session.changePassword(old.value, fresh.value) } catch (err) { error.value = explain(err) }
 }
 </script>
 
@@ -41,7 +39,7 @@ async function submit() {
       <p v-if="differs" class="warn" role="alert">{{ $t('password.differs') }}</p>
       <p v-if="error" class="bad" role="alert">{{ error }}</p>
       <div class="row">
-        <button class="primary grow" data-testid="pw-submit" :disabled="busy || differs">{{ $t('password.submit') }}</button>
+        <button class="primary grow" data-testid="pw-submit" :disabled="differs">{{ $t('password.submit') }}</button>
         <button type="button" @click="session.logout()">{{ $t('ui.logout') }}</button>
       </div>
     </form>

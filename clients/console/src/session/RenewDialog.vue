@@ -16,11 +16,9 @@ const session = useSession()
 const password = ref('')
 const totp = ref('')
 const needsTOTP = ref(false)
-const busy = ref(false)
 const error = ref('')
 
 async function submit() {
-  busy.value = true
   error.value = ''
   try {
     if (await session.renew(password.value, oneTimeCode(totp.value))) {
@@ -29,7 +27,7 @@ async function submit() {
       return
     }
     needsTOTP.value = true
-  } catch (err) { error.value = explain(err); totp.value = '' } finally { busy.value = false }
+  } catch (err) { error.value = explain(err); totp.value = '' }
 }
 </script>
 
@@ -46,7 +44,7 @@ async function submit() {
     </form>
     <template #actions>
       <button @click="emit('close')">{{ $t('ui.cancel') }}</button>
-      <button form="renew" class="primary" data-testid="renew-submit" :disabled="busy">{{ $t('renew.submit') }}</button>
+      <button form="renew" class="primary" data-testid="renew-submit">{{ $t('renew.submit') }}</button>
     </template>
   </Modal>
 </template>

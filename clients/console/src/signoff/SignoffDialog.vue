@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, ref } from 'vue'
+import { computed } from 'vue'
 import { useDraft } from '../ui/draft'
 import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
@@ -19,14 +19,11 @@ const props = defineProps<{ request: SignoffInfo }>()
 const emit = defineEmits<{ close: [] }>()
 const [store, warnings, { forms }] = [useSignoffs(), useWarnings(), useHeldForms()]
 const [note, draft] = useDraft(() => `sign-off ${props.request.id}`, () => '')
-const busy = ref(false)
 const form = computed(() => forms.get(props.request.object))
 const mayOverride = computed(() => now.value >= props.request.due && !props.request.outdated)
 
 async function decide(decision: Decision): Promise<boolean> {
-  busy.value = true
   const done = await attempt(() => store.decide(props.request, decision, note.value))
-  busy.value = false
   if (done) { draft.clear(); emit('close') }
   return done
 }
@@ -56,18 +53,18 @@ async function amend(): Promise<void> {
     </label>
     <template #actions>
       <template v-if="request.may_sign">
-        <button :disabled="busy" @click="decide('reject')">{{ $t('signoff.reject') }}</button>
-        <button class="primary" :disabled="busy || request.outdated" data-testid="signoff-sign" @click="decide('sign')">
+        <button @click="decide('reject')">{{ $t('signoff.reject') }}</button>
+        <button class="primary" :disabled="request.outdated" data-testid="signoff-sign" @click="decide('sign')">
           {{ $t('signoff.sign') }}
         </button>
       </template>
       <template v-else-if="warnings.writes">
-        <button v-if="form && !warnings.form" :disabled="busy" data-testid="signoff-amend" @click="amend">
+        <button v-if="form && !warnings.form" data-testid="signoff-amend" @click="amend">
           {{ $t('signoff.amend') }}
         </button>
-        <button :disabled="busy" @click="decide('withdraw')">{{ $t('signoff.withdraw') }}</button>
+        <button @click="decide('withdraw')">{{ $t('signoff.withdraw') }}</button>
         <button
-          v-if="!request.rejected" class="danger" :disabled="busy || !mayOverride" data-testid="signoff-override"
+          v-if="!request.rejected" class="danger" :disabled="!mayOverride" data-testid="signoff-override"
           @click="decide('override')"
         >
           {{ $t('signoff.override') }}

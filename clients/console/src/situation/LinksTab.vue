@@ -19,7 +19,6 @@ const until = ref('')
 const options = ['places', 'pictures'] as const
 const allowed = reactive({ places: true, pictures: true })
 const fresh = ref<{ name: string; url: string }>()
-const busy = ref(false)
 const load = () => attempt(async () => { links.value = await all<SituationLink>('/situation/links') })
 onMounted(load)
 
@@ -31,7 +30,6 @@ const shows = (l: SituationLink) =>
 const expiresAt = computed(() => (until.value ? fromField(until.value) : undefined))
 
 async function create() {
-  busy.value = true
   await attempt(async () => {
     const made = await post<SituationLinkReply>('/situation/links', {
       name: name.value.trim(), ...allowed, ...(expiresAt.value ? { expires: expiresAt.value } : {}),
@@ -39,7 +37,6 @@ async function create() {
     fresh.value = { name: made.link.name, url: `${location.origin}/situation.html#${made.secret}` }
     name.value = until.value = ''
   })
-  busy.value = false
   await load()
 }
 async function copy(e: MouseEvent) {
@@ -69,7 +66,7 @@ async function revoke(l: SituationLink) {
       <label v-for="o in options" :key="o" class="row">
         <input v-model="allowed[o]" type="checkbox" :data-testid="`link-${o}`" />{{ $t(`screen_link.${o}`) }}
       </label>
-      <button class="primary" :disabled="busy || !name.trim()" data-testid="link-create">{{ $t('situation.create') }}</button>
+      <button class="primary" :disabled="!name.trim()" data-testid="link-create">{{ $t('situation.create') }}</button>
     </form>
     <div v-if="fresh" class="row fresh" role="status">
       <b>{{ $t('situation.fresh', { name: fresh.name }) }}</b>

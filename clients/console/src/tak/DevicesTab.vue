@@ -5,7 +5,6 @@ import { words } from '../mumble/words'
 import QrCode from '../phone/invite/QrCode.vue'
 import { useRecord } from '../record/store'
 import { ask } from '../ui/ask'
-import { useBusy } from '../ui/busy'
 import { attempt } from '../ui/fault'
 import { stamp } from '../ui/time'
 import UnitField from '../ui/UnitField.vue'
@@ -16,7 +15,6 @@ import type { Num, TAKDeviceInfo, TAKDevices, TAKPackage } from '../wire/types'
 const POLL_MS = 5000
 const { t } = useI18n()
 const record = useRecord()
-const { busy, run } = useBusy()
 const devices = shallowRef<TAKDevices>()
 /** The owner is 'person', 'feed' or a partner's ID. */
 const form = reactive({ name: '', owner: 'person', unit: undefined as Num | undefined })
@@ -36,7 +34,7 @@ function download(): void {
   const octets = Uint8Array.from(atob(fresh.value!.zip ?? ''), (c) => c.charCodeAt(0))
   save(URL.createObjectURL(new Blob([octets], { type: 'application/zip' })), `tak-${fresh.value!.id.slice(0, 8)}.zip`)
 }
-const create = () => run(async () => {
+const create = () => attempt(async () => {
   const { name, owner, unit } = form
   const whose = { person: { unit }, feed: { feed: true } }[owner] ?? { partner: owner }
   fresh.value = { ...await post<TAKPackage>('/tak/devices', { name, ...whose }), name }
@@ -75,7 +73,7 @@ async function revoke(d: TAKDeviceInfo): Promise<void> {
         <span>{{ $t('tak.name') }}</span>
         <input v-model.trim="form.name" required maxlength="20" data-testid="tak-name" />
       </label>
-      <button class="primary" :disabled="busy" data-testid="tak-create">{{ $t('tak.create') }}</button>
+      <button class="primary" data-testid="tak-create">{{ $t('tak.create') }}</button>
     </form>
     <p v-if="fresh" class="row fresh" role="status">
       <b class="grow">{{ $t('tak.fresh', { name: fresh.name }) }}</b>

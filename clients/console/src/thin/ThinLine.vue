@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { onUnmounted, ref, shallowRef } from 'vue'
 import { useRecord } from '../record/store'
-import { useBusy } from '../ui/busy'
+import { attempt } from '../ui/fault'
 import { stamp } from '../ui/time'
 import { get, put } from '../wire/http'
 import type { ThinItem, ThinLine } from '../wire/types'
@@ -12,14 +12,13 @@ const POLL_MS = 3000
 /** The node with the card reads a move from the record within this time. Until then the rows stay in place. */
 const SETTLE_MS = 1100
 const record = useRecord()
-const { busy, run } = useBusy()
 const line = shallowRef<ThinLine>()
 const failed = ref(false)
 async function load(): Promise<void> {
   line.value = await get<ThinLine>('/thin-line').catch(() => undefined)
   failed.value = !line.value
 }
-const move = (x: ThinItem, to: string) => run(async () => {
+const move = (x: ThinItem, to: string) => attempt(async () => {
   await put(`/thin-line/${x.id}`, { site: x.site, to })
   await new Promise((resolve) => setTimeout(resolve, SETTLE_MS))
   await load()
@@ -49,7 +48,7 @@ onUnmounted(() => clearInterval(timer))
           <td class="moves">
             <b v-if="x.help" class="bad">{{ $t('thin.help') }}</b>
             <b v-if="x.moved">{{ $t(`thin.moved.${x.moved}`) }}</b>
-            <button v-for="to in x.moves" :key="to" class="small" :disabled="busy" @click="move(x, to)">
+            <button v-for="to in x.moves" :key="to" class="small" @click="move(x, to)">
               {{ $t(`thin.move.${to}`) }}
             </button>
           </td>

@@ -2,7 +2,6 @@
 import { reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { compact } from '../input/text'
-import { useBusy } from '../ui/busy'
 import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 import { stamp } from '../ui/time'
@@ -15,14 +14,13 @@ import { saveText } from './file'
 const { township, replaces = undefined } = defineProps<{ township: boolean; replaces?: NetworkSite }>()
 const emit = defineEmits<{ close: []; made: [] }>()
 const { t } = useI18n()
-const { busy, run } = useBusy()
 const form = reactive({
   name: replaces?.name ?? '', code: replaces?.code ?? '', duty_number: '', site: '', file: false, replace: !!replaces,
 })
 const made = ref<NewJoinCode>()
 const shown = ref<HTMLTextAreaElement>()
 
-const make = () => run(async () => {
+const make = () => attempt(async () => {
   const request: JoinCodeRequest = township ? { township: { ...form, site: Number(compact(form.site)) } } : {}
   made.value = await post<NewJoinCode>('/join-codes', request)
   emit('made')
@@ -73,7 +71,7 @@ async function copy(text: string): Promise<void> {
         <label class="inline"><input v-model="form.file" type="checkbox" data-testid="township-stick" /> {{ $t('townships.by_stick') }}</label>
       </template>
       <p v-else>{{ $t('townships.node_hint') }}</p>
-      <button :class="replaces ? 'danger' : 'primary'" :disabled="busy" data-testid="code-make">
+      <button :class="replaces ? 'danger' : 'primary'" data-testid="code-make">
         {{ $t(replaces ? 'townships.replace_make' : 'townships.make') }}
       </button>
     </form>

@@ -56,7 +56,7 @@ async function join(): Promise<void> {
       <small class="dim">{{ $t('townships.first.address_hint') }}</small>
     </label>
     <b v-if="error" class="warn" role="alert" data-testid="first-error">{{ error }}</b>
-    <button class="primary" :disabled="busy" data-testid="first-join">{{ $t(`townships.first.${busy ? 'busy' : 'join'}`) }}</button>
+    <button class="primary" data-testid="first-join">{{ $t(`townships.first.${busy ? 'busy' : 'join'}`) }}</button>
     <button type="button" class="plain" @click="emit('back')">{{ $t('townships.first.back') }}</button>
   </form>
 </template>

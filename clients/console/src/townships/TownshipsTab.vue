@@ -5,7 +5,6 @@ import { useNetwork } from '../network/store'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { ask } from '../ui/ask'
-import { useBusy } from '../ui/busy'
 import { attempt } from '../ui/fault'
 import { marks } from '../ui/level'
 import Modal from '../ui/Modal.vue'
@@ -21,7 +20,7 @@ import SharedGroups from './SharedGroups.vue'
 const POLL_MS = 10000
 const provisions: Provision[] = ['release', 'backup', 'spare_link', 'sos_taker']
 const { t } = useI18n()
-const [session, network, record, { busy, run }] = [useSession(), useNetwork(), useRecord(), useBusy()]
+const [session, network, record] = [useSession(), useNetwork(), useRecord()]
 const dialog = ref<'township' | 'node' | 'reply'>()
 const [codes, codesFailed, division, reply] = [ref<JoinCode[]>([]), ref(false), ref(''), ref('')]
 const replaced = ref<NetworkSite>()
@@ -42,11 +41,11 @@ async function revoke(c: JoinCode): Promise<void> {
   await attempt(() => del(`/join-codes/${c.id}`))
   await load()
 }
-const setDivision = () => run(async () => {
+const setDivision = () => attempt(async () => {
   await put('/site/division', { code: division.value })
   session.site = await get<SiteInfo>('/site')
 })
-const takeReply = () => run(async () => {
+const takeReply = () => attempt(async () => {
   const site = await post<SiteName>('/join-codes/replies', { text: reply.value })
   toast(t('townships.enrolled', { name: site.name }))
   dialog.value = undefined
@@ -70,7 +69,7 @@ const takeReply = () => run(async () => {
           v-model="division" required maxlength="20" inputmode="numeric" :placeholder="$t('townships.own_division')"
           :aria-label="$t('townships.own_division')" data-testid="own-division"
         />
-        <button :disabled="busy" data-testid="own-division-save">{{ $t('townships.save') }}</button>
+        <button data-testid="own-division-save">{{ $t('townships.save') }}</button>
       </form>
       <p v-if="network.failed || codesFailed" class="warn">{{ $t('health.failed') }}</p>
       <table v-if="children?.length">
@@ -127,7 +126,7 @@ const takeReply = () => run(async () => {
       <form class="form" @submit.prevent="takeReply">
         <p>{{ $t('townships.reply_hint') }}</p>
         <PastedText v-model="reply" :label="$t('townships.reply')" testid="reply-text" />
-        <button class="primary" :disabled="busy" data-testid="reply-take">{{ $t('townships.take_reply') }}</button>
+        <button class="primary" data-testid="reply-take">{{ $t('townships.take_reply') }}</button>
       </form>
     </Modal>
     <CodeDialog v-else-if="dialog" :township="dialog === 'township'" @made="load" @close="dialog = undefined" />

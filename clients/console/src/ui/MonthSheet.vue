@@ -21,11 +21,11 @@ const named = (d: Date, how: Intl.DateTimeFormatOptions) =>
 
 <template>
   <div class="month">
-    <button type="button" class="plain small" :aria-label="$t('date.earlier')" @click="monthsAhead--">
+    <button type="button" class="plain small" :aria-label="$t('date.earlier')" data-always @click="monthsAhead--">
       <Icon name="back" />
     </button>
     <b>{{ named(dayOfMonth(1), { year: 'numeric', month: 'long' }) }}</b>
-    <button type="button" class="plain small" :aria-label="$t('date.later')" @click="monthsAhead++">
+    <button type="button" class="plain small" :aria-label="$t('date.later')" data-always @click="monthsAhead++">
       <Icon name="folded" />
     </button>
     <small v-for="d in days.slice(0, 7)" :key="`w${d.getUTCDay()}`" class="dim">

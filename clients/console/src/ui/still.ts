@@ -6,7 +6,7 @@ export const STILL_MS = 500
 const NEAR_PX = 150
 /** Smaller movements don't matter. */
 const SHIFT_PX = 12
-const PAUSED_ATTRIBUTE = 'data-still'
+export const PAUSED_ATTRIBUTE = 'data-still'
 /** On a page that keeps moving, a button works again after this time, for at least STILL_MS. */
 const MAX_PAUSE_MS = 1000
 
@@ -15,9 +15,10 @@ interface Spot { x: number; y: number }
 /**
  * Ignores clicks on buttons that have just appeared or moved near the pointer, because such a click was meant
  * for what was there before. Talk keys (data-hold), the map's markers (data-moves) and the keyboard always
- * work. Scrolling by the user doesn't count as movement.
+ * work. Scrolling by the user doesn't count as movement. A finger shows no pointer before it lands, so a phone
+ * names `only` some buttons, which pause wherever they appear.
  */
-export function keepStill(root: HTMLElement): () => void {
+export function keepStill(root: HTMLElement, only?: string): () => void {
   const host = root.ownerDocument.defaultView ?? window
   let lastSpots = new Map<Element, Spot | undefined>()
   const pauseButton = makePauser()
@@ -27,12 +28,12 @@ export function keepStill(root: HTMLElement): () => void {
     cancelAnimationFrame(pendingScan)
     pendingScan = 0
     const currentSpots: typeof lastSpots = new Map()
-    for (const b of root.querySelectorAll('button:not([data-hold]):not([data-moves]), summary, a[href]')) {
+    for (const b of root.querySelectorAll(only ?? 'button:not([data-hold]):not([data-moves]), summary, a[href]')) {
       const r = b.getBoundingClientRect()
       const was = lastSpots.get(b)
       // A hidden button is listed without a spot, so it doesn't count as new or moved when hovering shows it.
       currentSpots.set(b, r.width ? { x: r.left, y: r.top } : undefined)
-      const visibleNearPointer = r.width > 0 && !!pointer && near(r, pointer)
+      const visibleNearPointer = r.width > 0 && (!!only || (!!pointer && near(r, pointer)))
       if (!pauseMoved || !visibleNearPointer) continue
       const newOrMoved = !lastSpots.has(b) || (!!was && shifted(was, r))
       if (newOrMoved) pauseButton(b)

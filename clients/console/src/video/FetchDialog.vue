@@ -31,11 +31,9 @@ const groups = computed(() => record.groupList.filter((g) => isOwnSource.value |
 const group = ref<Num>(groups.value.find((g) => isSharedWith(g.number))?.number ?? groups.value[0]?.number ?? 0)
 const seconds = ref(props.still ? 0 : 20)
 const precedence = ref<Precedence>('routine')
-const busy = ref(false)
 const fault = ref('')
 
 async function submit(): Promise<void> {
-  busy.value = true
   fault.value = ''
   try {
     await post<PictureRequest>(`/video/sources/${props.source}/fetch`, {
@@ -45,7 +43,6 @@ async function submit(): Promise<void> {
     toast(t('video.fetch.asked', { group: record.nameOf(group.value) }))
     emit('close')
   } catch (err) { fault.value = explain(err) }
-  busy.value = false
 }
 </script>
 
@@ -72,7 +69,7 @@ async function submit(): Promise<void> {
     </form>
     <template #actions>
       <button @click="emit('close')">{{ $t('ui.cancel') }}</button>
-      <button class="primary" form="fetch" data-testid="fetch-ask" :disabled="busy || !group">{{ $t('video.fetch.ask') }}</button>
+      <button class="primary" form="fetch" data-testid="fetch-ask" :disabled="!group">{{ $t('video.fetch.ask') }}</button>
     </template>
   </Modal>
 </template>

@@ -15,13 +15,10 @@ const groups = ref<Num[]>([...(film.films.get(props.what)?.groups ?? [])])
 const device = ref('')
 const devices = ref<MediaDeviceInfo[]>([])
 const fault = ref('')
-const busy = ref(false)
 onMounted(async () => { if (props.what === 'camera') devices.value = await cameras() })
 async function start(): Promise<void> {
   fault.value = ''
-  busy.value = true
   try { await film.start(props.what, groups.value, device.value); emit('close') } catch (err) { fault.value = filmFault(props.what, err) }
-  busy.value = false
 }
 </script>
 
@@ -43,7 +40,7 @@ async function start(): Promise<void> {
     </form>
     <template #actions>
       <button @click="emit('close')">{{ $t('ui.cancel') }}</button>
-      <button class="primary" form="film" data-testid="film-start" :disabled="busy">{{ $t('video.film.start') }}</button>
+      <button class="primary" form="film" data-testid="film-start">{{ $t('video.film.start') }}</button>
     </template>
   </Modal>
 </template>

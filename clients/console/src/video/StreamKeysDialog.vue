@@ -5,7 +5,6 @@ import NumberPicker from '../people/NumberPicker.vue'
 import QrCode from '../phone/invite/QrCode.vue'
 import { useRecord } from '../record/store'
 import { ask } from '../ui/ask'
-import { useBusy } from '../ui/busy'
 import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 import { all, del, post } from '../wire/http'
@@ -15,7 +14,7 @@ import { useVideo } from './store'
 /** Makes and revokes the addresses to which drones' apps and encoders send by RTMP. */
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
-const [record, video, { busy, run }] = [useRecord(), useVideo(), useBusy()]
+const [record, video] = [useRecord(), useVideo()]
 const keys = ref<StreamKey[]>([])
 const [name, groups] = [ref(''), ref<Num[]>([])]
 const fresh = ref<StreamKeyReply>()
@@ -24,7 +23,7 @@ const sending = computed(() =>
 
 const load = () => attempt(async () => { keys.value = await all<StreamKey>('/video/keys') })
 onMounted(load)
-const add = () => run(async () => {
+const add = () => attempt(async () => {
   await attempt(async () => {
     fresh.value = await post<StreamKeyReply>('/video/keys', { name: name.value.trim(), groups: groups.value })
     name.value = ''
@@ -61,7 +60,7 @@ async function revoke(key: StreamKey): Promise<void> {
         <span>{{ $t('video.stream.groups') }}</span>
         <NumberPicker v-model="groups" :kinds="['group']" />
       </div>
-      <button class="primary" :disabled="busy || !name.trim()" data-testid="stream-add">{{ $t('video.stream.add') }}</button>
+      <button class="primary" :disabled="!name.trim()" data-testid="stream-add">{{ $t('video.stream.add') }}</button>
     </form>
     <p v-for="key in keys" :key="key.id" class="row" data-testid="stream-key">
       <b>{{ key.name }}</b>

@@ -6,8 +6,7 @@ import { useDraft } from '../ui/draft'
 import DraftNote from '../ui/DraftNote.vue'
 import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
-import { WireError, post } from '../wire/http'
-import { newID } from '../wire/id'
+import { post } from '../wire/http'
 import type { Attachment, NoticeInfo, Num } from '../wire/types'
 import AudienceFields from './AudienceFields.vue'
 import type { Whom } from './form'
@@ -21,7 +20,7 @@ const props = defineProps<{ units?: Num[] }>()
 const emit = defineEmits<{ close: [] }>()
 const [warnings, session] = [useWarnings(), useSession()]
 /** actual: the call list is real, although an exercise is running. */
-const [{ value: content }, draft] = useDraft('call list',
+const [{ value: content }, draft] = useDraft(['call list', ...props.units ?? []].join(' '),
   () => ({ title: '', text: '', actual: false, recording: undefined as Attachment | undefined }))
 const speech = computed(() => (content.title.trim()
   ? { title: content.title, text: content.text, exercise: content.actual ? undefined : session.site?.exercise }
@@ -29,24 +28,18 @@ const speech = computed(() => (content.title.trim()
 const named = (): Whom => ({ reach: 'named', duties: '', units: [...props.units ?? []], groups: [], announce: [] })
 // People who were chosen on the map replace those of an earlier draft.
 const [whom, audience] = props.units ? [ref(named())] : useDraft('call list audience', named)
-const busy = ref(false)
+const isRecording = ref(false)
 const noRecipients = computed(() => whom.value.reach === 'named' && !whom.value.units.length && !whom.value.groups.length)
-let idempotencyKey = newID()
 
 async function start(): Promise<void> {
-  busy.value = true
   await attempt(async () => {
-    const n = await post<NoticeInfo>('/call-lists', { ...content, audience: audienceOf(whom.value) }, idempotencyKey).catch((err: unknown) => {
-      if (err instanceof WireError && !err.transient) idempotencyKey = newID() // a refused ID is used up
-      throw err
-    })
+    const n = await post<NoticeInfo>('/call-lists', { ...content, audience: audienceOf(whom.value) })
     warnings.take(n)
     warnings.chosen = n.id
     draft.clear()
     audience?.clear()
     emit('close')
   })
-  busy.value = false
 }
 </script>
 
@@ -59,7 +52,7 @@ async function start(): Promise<void> {
           <input v-model="content.title" required maxlength="100" data-testid="list-title" />
         </label>
         <label class="field"><span>{{ $t('warnings.list.text') }}</span><textarea v-model="content.text" rows="3" maxlength="300"></textarea></label>
-        <VoiceField v-model="content.recording" v-model:busy="busy" :speech="speech" />
+        <VoiceField v-model="content.recording" v-model:busy="isRecording" :speech="speech" />
         <label v-if="session.site?.exercise" class="inline"><input v-model="content.actual" type="checkbox" />{{ $t('warnings.form.actual') }}</label>
       </div>
       <div class="col">
@@ -69,7 +62,7 @@ async function start(): Promise<void> {
     </form>
     <template #actions>
       <ListForecast v-if="!noRecipients && content.title" :draft="{ ...content, audience: audienceOf(whom) }" />
-      <button class="primary" form="call-list" :disabled="busy || noRecipients" data-testid="list-start">{{ $t('warnings.list.start') }}</button>
+      <button class="primary" form="call-list" :disabled="isRecording || noRecipients" data-testid="list-start">{{ $t('warnings.list.start') }}</button>
     </template>
   </Modal>
 </template>

@@ -26,7 +26,6 @@ const { t } = useI18n()
 const dialog = ref<'extend' | 'cancel'>()
 const ends = ref('')
 const [note, draft] = useDraft(() => `lifting ${props.notice.id}`, () => '')
-const busy = ref(false)
 const hasEnded = computed(() => !!props.notice.cause)
 const HOURS = [1, 3, 6, 12, 24]
 const extendedBy = (hours: number): string => toField(Math.max(endOf(props.notice), now.value) + hours * 3600e3)
@@ -34,14 +33,12 @@ const body = computed(() => (dialog.value === 'extend' ? { ends: fromField(ends.
 
 /** Extends or cancels the warning. A repeated request is harmless: the server replaces a warning only once. */
 async function change(): Promise<void> {
-  busy.value = true
   await attempt(async () => {
     const n = await unlessHeld(post<NoticeInfo>(`/warnings/${props.notice.id}/${dialog.value}`, body.value))
     draft.clear()
     if (n) { warnings.take(n); warnings.chosen = n.id }
     dialog.value = undefined
   })
-  busy.value = false
 }
 async function stop(): Promise<void> {
   const question = t(warns(props.notice) ? 'warnings.stop_warning' : 'warnings.stop_list', { title: props.notice.title })
@@ -75,7 +72,7 @@ async function stop(): Promise<void> {
         <p v-if="signoffs.needed.warnings && !notice.audience.named_only" class="warn">{{ $t('signoff.first') }}</p>
       </form>
       <template #actions>
-        <button :class="dialog === 'cancel' ? 'danger' : 'primary'" form="change" :disabled="busy" data-testid="change-send">
+        <button :class="dialog === 'cancel' ? 'danger' : 'primary'" form="change" data-testid="change-send">
           {{ $t(`warnings.${dialog}`) }}
         </button>
       </template>

@@ -72,7 +72,6 @@ const dropped = computed(() => droppedTexts(form.value)
   .map((x) => ({ ...x, note: t('warnings.form.dropped', { field: t(`warnings.text.${x.field}`), text: x.text }) })))
 const readers = computed(() => furtherReaders(form.value, preview.value?.partners ?? [], !!exercise.value))
 const isRecording = ref(false)
-const sending = ref(false)
 const refusal = ref('')
 
 /** Only divisions can rule a site out: the page doesn't know which townships a shape touches. */
@@ -97,7 +96,6 @@ async function issue(): Promise<void> {
     noSpeech.value && t('warnings.voice.mute'), ...dropped.value.map((x) => x.note),
   ].filter(Boolean).join('\n')
   if (!await ask(question, sendLabel.value, true)) return
-  sending.value = true
   try {
     const path = f.earlier ? `/warnings/${f.earlier.id}/update` : '/warnings'
     const n = await unlessHeld(post<NoticeInfo>(path, requestOf(f, warnings.nameOf), f.key))
@@ -109,7 +107,7 @@ async function issue(): Promise<void> {
     // `key` is the request's ID. It stays while the outcome is unknown, so that a retry can't warn twice.
     if (refused) f.key = newID()
     refusal.value = refused ? explain(err) : t('warnings.form.unanswered')
-  } finally { sending.value = false }
+  }
 }
 async function discard(): Promise<void> {
   const hasEdits = Object.keys(form.value.texts).length || form.value.recording || (!form.value.earlier && form.value.polygons.length)
@@ -176,7 +174,7 @@ async function discard(): Promise<void> {
         </template>
       </p>
       <button
-        class="primary send" :disabled="!!missingField || !fresh || sending || isRecording"
+        class="primary send" :disabled="!!missingField || !fresh || isRecording"
         data-testid="warning-send" @click="issue"
       >{{ sendLabel }}</button>
     </footer>

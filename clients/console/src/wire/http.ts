@@ -1,5 +1,5 @@
+import { change } from './act'
 import { deadline } from './deadline'
-import { newID } from './id'
 import { nodes } from './nodes'
 import { reach } from './reach'
 import type { SocketRequests } from './requests'
@@ -79,13 +79,21 @@ const stripControls = (_: string, value: unknown) =>
   // Line breaks become \n. Then all control characters except \n and \t are dropped.
   (typeof value === 'string' ? value.replace(/\r\n?|[\v\f]/g, '\n').replace(/[^\P{Cc}\n\t]/gu, '') : value)
 
-async function json<T>(method: string, path: string, body?: unknown, key?: string): Promise<T> {
-  const headers: Record<string, string> = {}
-  if (body !== undefined) headers['Content-Type'] = 'application/json'
-  if (method !== 'GET') headers['Idempotency-Key'] = key ?? newID()
+/** A caller gives a key only if it stores that, as an outbox does. */
+function json<T>(method: string, path: string, body?: unknown, key?: string): Promise<T> {
   const sent = body === undefined ? undefined : JSON.stringify(body, stripControls)
+  if (method === 'GET' || key) return exchange<T>(method, path, sent, key)
+  // Only a POST makes something anew. A refusal uses its key up.
+  const mayRecur = (err: unknown) => method === 'POST' && (!(err instanceof WireError) || err.transient)
+  return change(`${method} ${path} ${sent}`, (id) => exchange<T>(method, path, sent, id), mayRecur)
+}
+
+async function exchange<T>(method: string, path: string, sent?: string, key?: string): Promise<T> {
+  const headers: Record<string, string> = {}
+  if (sent !== undefined) headers['Content-Type'] = 'application/json'
+  if (key) headers['Idempotency-Key'] = key
   const byHTTP = () => send(method, path, sent, headers)
-  const res = await (overSocket?.send({ method, path, body: sent, request: headers['Idempotency-Key'] }, byHTTP) ?? byHTTP())
+  const res = await (overSocket?.send({ method, path, body: sent, request: key }, byHTTP) ?? byHTTP())
   if (!res.ok) throw await errorOf(res)
   const text = await res.text()
   return (text ? JSON.parse(text) : undefined) as T

@@ -13,10 +13,9 @@ import EndExercise from '../../plans/EndExercise.vue'
 import { useSession } from '../../session/store'
 import { isElsewhere } from '../../sites/person'
 import { ask } from '../../ui/ask'
-import { useBusy } from '../../ui/busy'
 import { useDraft } from '../../ui/draft'
 import DraftNote from '../../ui/DraftNote.vue'
-import { explain } from '../../ui/fault'
+import { attempt, explain } from '../../ui/fault'
 import Icon from '../../ui/Icon.vue'
 import { toast } from '../../ui/toast'
 import { go } from '../../ui/view'
@@ -26,7 +25,6 @@ import type { Shapes } from '../../warnings/shapes'
 import { extent } from '../../warnings/shapes'
 import { useWarnings } from '../../warnings/store'
 import { put } from '../../wire/http'
-import { newID } from '../../wire/id'
 import type { AnnotationShape, ID, Num } from '../../wire/types'
 import { around } from '../geo'
 import { ageOf } from '../marker'
@@ -40,7 +38,6 @@ const props = defineProps<{ area: Shapes }>()
 const emit = defineEmits<{ done: [] }>()
 const [map, people, session, card] = [useMap(), usePeople(), useSession(), useCard()]
 const { t } = useI18n()
-const { busy, run } = useBusy()
 const [FIRST_NAMES, MORE_NAMES] = [4, 100]
 const named = ref(FIRST_NAMES)
 
@@ -68,8 +65,8 @@ async function placeName(): Promise<string> {
 const areaName = async () => villages.value || await placeName()
   || t('map.nearest.and', { name: inside.value[0]?.name, n: units.value.length })
 const group = async (): Promise<Num> => muster(await areaName(), units.value)
-const talk = () => run(() => aimWhenMade(group()))
-const write = () => run(async () => card.write(await group()))
+const talk = () => attempt(() => aimWhenMade(group()))
+const write = () => attempt(async () => card.write(await group()))
 const toCall = ref<Num[]>()
 function call(): void {
   toCall.value = units.value.filter(callable)
@@ -82,11 +79,11 @@ async function warn(): Promise<void> {
   go('warnings')
 }
 
-const [orderText, draft] = useDraft('area order', () => t('order.text'))
+/** The words belong to this area, which stays the same while corners are added to it. */
+const draftName = () => `area order ${JSON.stringify(props.area.polygons[0]?.[0] ?? props.area.circles[0])}`
+const [orderText, draft] = useDraft(draftName, () => t('order.text'))
 const ordering = ref(false)
 const failure = ref('')
-/** A retry with the same people and text has the same ID, so the order doesn't sound twice. */
-let request = { what: '', id: '' }
 /** The area stays on every map as the annotation with the order's ID, which the server marks at the call-off. */
 async function drawArea(order: ID): Promise<void> {
   const points = outlineOf(props.area)
@@ -95,12 +92,10 @@ async function drawArea(order: ID): Promise<void> {
 }
 async function order(text: string): Promise<Num> {
   const number = await group()
-  if (request.what !== `${number} ${text}`) request = { what: `${number} ${text}`, id: newID() }
-  await useLeftOut().giveOrder([number], text, request.id)
-  void drawArea(request.id)
+  void drawArea(await useLeftOut().giveOrder([number], text))
   return number
 }
-const evacuate = () => run(async () => {
+const evacuate = () => attempt(async () => {
   try { await aimWhenMade(order(orderText.value.trim())) } catch (err) {
     failure.value = t('map.area.not_ordered', { why: explain(err) })
     throw err
@@ -149,19 +144,19 @@ const evacuate = () => run(async () => {
     <b v-if="failure" class="bad" role="alert">{{ failure }}</b>
     <DraftNote :draft="draft" />
     <input v-model="orderText" maxlength="100" required :aria-label="$t('order.words')" />
-    <button class="alarm-key grow" :disabled="busy || !units.length || !orderText.trim()" data-testid="area-order">
+    <button class="alarm-key grow" :disabled="!units.length || !orderText.trim()" data-testid="area-order">
       {{ $t('map.area.order', { n: units.length }) }}
     </button>
     <button type="button" @click="ordering = false">{{ $t('ui.cancel') }}</button>
   </form>
   <div v-else class="keypad">
-    <button class="primary" :disabled="busy || !units.length" data-testid="area-talk" @click="talk">
+    <button class="primary" :disabled="!units.length" data-testid="area-talk" @click="talk">
       <Icon name="mic" />{{ $t('card.talk') }}
     </button>
     <button :disabled="!units.length" data-testid="area-call" @click="call">
       <Icon name="phone" />{{ $t('map.area.call') }}
     </button>
-    <button :disabled="busy || !units.length" data-testid="area-write" @click="write">
+    <button :disabled="!units.length" data-testid="area-write" @click="write">
       <Icon name="mail" />{{ $t('card.write') }}
     </button>
     <button data-testid="area-warn" @click="warn"><Icon name="horn" />{{ $t('nav.warnings') }}</button>

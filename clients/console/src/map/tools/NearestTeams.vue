@@ -13,7 +13,7 @@ import { useRecord } from '../../record/store'
 import { useSession } from '../../session/store'
 import HomeSite from '../../sites/HomeSite.vue'
 import { isElsewhere } from '../../sites/person'
-import { useBusy } from '../../ui/busy'
+import { attempt } from '../../ui/fault'
 import Icon from '../../ui/Icon.vue'
 import { now } from '../../ui/time'
 import type { Num } from '../../wire/types'
@@ -33,7 +33,6 @@ const props = defineProps<{ at: Place; needy?: Num }>()
 const emit = defineEmits<{ done: [] }>()
 const [map, people, record, card] = [useMap(), usePeople(), useRecord(), useCard()]
 const { t } = useI18n()
-const { busy, run } = useBusy()
 const [LISTED, IN_SIGHT, TICKED] = [8, 3, 3]
 
 const alert = computed(() => useAlerts().open.find((a) => a.unit === props.needy))
@@ -82,7 +81,7 @@ function tellPlace(group: Num): Num {
   return group
 }
 
-const join = () => run(async () => {
+const join = () => attempt(async () => {
   const helpers = ticked.value.flatMap((i) => teams[i].people.map((p) => p.unit))
   const whom = props.needy ? record.nameOf(props.needy) : (await map.landmarkOf(props.at))?.text ?? ''
   const name = t('map.nearest.name', { whom })
@@ -127,7 +126,7 @@ const join = () => run(async () => {
       </button>
     </li>
   </ul>
-  <button class="primary" :disabled="busy || !ticked.length" data-testid="nearest-join" @click="join">
+  <button class="primary" :disabled="!ticked.length" data-testid="nearest-join" @click="join">
     <Icon name="mic" />
     {{ $t(ticked.length ? joinText : 'map.nearest.tick', { n: ticked.length, name: record.nameOf(needy) }) }}
   </button>

@@ -24,7 +24,7 @@ onBeforeUnmount(up)
 
 <template>
   <button
-    class="note-key" :class="{ records: compose.recording }" data-testid="note" :disabled="!compose.canRecord"
+    class="note-key" :class="{ records: compose.recording }" data-testid="note" data-hold :disabled="!compose.canRecord"
     @pointerdown.prevent="down" @pointerup="up" @pointercancel="up" @contextmenu.prevent
   >
     <span class="disc"><Icon name="waves" /></span>

@@ -3,7 +3,7 @@ import { computed, ref } from 'vue'
 import { inBook, siteOf } from '../../record/find'
 import { useRecord } from '../../record/store'
 import { useSession } from '../../session/store'
-import { useBusy } from '../../ui/busy'
+import { attempt } from '../../ui/fault'
 import Modal from '../../ui/Modal.vue'
 import NumberPicker from '../../people/NumberPicker.vue'
 import type { Num } from '../../wire/types'
@@ -15,7 +15,6 @@ import { useVetting } from './vetting'
 const props = defineProps<{ unit: Num }>()
 const emit = defineEmits<{ merged: [Num] }>()
 const [record, session, vetting, invitations] = [useRecord(), useSession(), useVetting(), useInvitations()]
-const { busy, run } = useBusy()
 const entry = computed(() => record.units.get(props.unit))
 const offered = computed(() => entry.value?.kind === 'person' && (invitations.mayInvite || session.has('admin_objects'))
   && (inBook(props.unit) || siteOf(props.unit) === session.site?.number))
@@ -33,7 +32,7 @@ async function merge() {
   <div v-if="offered" class="row">
     <button
       v-if="entry?.self_named && session.has('patch')" class="small" data-testid="card-vouch"
-      @click="run(() => vetting.vouch(unit))"
+      @click="attempt(() => vetting.vouch(unit))"
     >
       {{ $t('vet.vouch') }}
     </button>
@@ -47,7 +46,7 @@ async function merge() {
     <p>{{ $t('vet.which', { whom: vetting.described(unit) }) }}</p>
     <NumberPicker v-model="into" :kinds="['unit']" :except="[unit]" single book own />
     <template #actions>
-      <button class="primary" :disabled="busy || !into.length" data-testid="merge-go" @click="run(merge)">
+      <button class="primary" :disabled="!into.length" data-testid="merge-go" @click="attempt(merge)">
         {{ $t('vet.merge') }}
       </button>
     </template>

@@ -5,7 +5,7 @@ import { usePeople } from '../../people/store'
 import { inBook, siteOf } from '../../record/find'
 import { useRecord } from '../../record/store'
 import { useSession } from '../../session/store'
-import { useBusy } from '../../ui/busy'
+import { attempt } from '../../ui/fault'
 import Modal from '../../ui/Modal.vue'
 import NumberPicker from '../../people/NumberPicker.vue'
 import type { ID, Num } from '../../wire/types'
@@ -31,7 +31,6 @@ const book = computed(() => usePeople().people.filter((p) => p.kind === 'person'
 const branches = computed(() => treeOf(book.value))
 const people = computed(() =>
   (org.value === undefined ? picked.value : book.value.filter((p) => within(p, org.value!)).map((p) => p.number)))
-const { busy, run } = useBusy()
 const user = ref(props.user ?? '')
 const groups = ref<Num[]>(props.groups ?? [])
 const team = ref('')
@@ -49,7 +48,7 @@ let unfollow = () => {}
 onMounted(() => { unfollow = store.follow() })
 onUnmounted(() => unfollow())
 
-const create = () => run(async () => {
+const create = () => attempt(async () => {
   const term = { minutes: validHours.value * 60, days: enrolmentDays.value }
   if (kind.value === 'book') {
     const title = org.value?.split('/').at(-1) ?? (people.value.length === 1 ? record.nameOf(people.value[0]) : '')
@@ -108,7 +107,7 @@ const create = () => run(async () => {
           <option v-for="d in [1, 7, 30, 0]" :key="d" :value="d">{{ $t(`invite.days.d${d}`) }}</option>
         </select></label>
         <span class="grow"></span>
-        <button class="primary" :disabled="!ready || busy" data-testid="invite-create">{{ $t('invite.create') }}</button>
+        <button class="primary" :disabled="!ready" data-testid="invite-create">{{ $t('invite.create') }}</button>
       </div>
       <p class="dim">{{ $t(`invite.${kind}_hint`) }}</p>
     </form>

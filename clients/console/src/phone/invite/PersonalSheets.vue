@@ -3,7 +3,6 @@ import { computed, onUnmounted, reactive, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useSession } from '../../session/store'
 import { ask } from '../../ui/ask'
-import { useBusy } from '../../ui/busy'
 import { attempt, explain } from '../../ui/fault'
 import Icon from '../../ui/Icon.vue'
 import { saveTable } from '../../ui/table'
@@ -19,7 +18,6 @@ const props = defineProps<{ invitation: PhoneInvitation }>()
 const emit = defineEmits<{ back: [] }>()
 const { t } = useI18n()
 const session = useSession()
-const { busy, run } = useBusy()
 const path = `/phones/invitations/${props.invitation.id}`
 const rows = ref<PersonalCode[]>([])
 const page = ref(0)
@@ -58,7 +56,7 @@ const print = () => window.print()
       <span class="grow">{{ $t('invite.used', { n: invitation.used, of: invitation.uses, end: stamp(invitation.ends) }) }}</span>
       <button class="primary" @click="print"><Icon name="print" /> {{ $t('ui.print') }}</button>
       <button data-testid="codes-table" @click="download">{{ $t('invite.table') }}</button>
-      <button :disabled="busy || !untexted.length" data-testid="codes-text" @click="run(() => text(untexted))">
+      <button :disabled="!untexted.length" data-testid="codes-text" @click="attempt(() => text(untexted))">
         {{ $t('invite.text') }}（{{ untexted.length }}）
       </button>
       <button @click="emit('back')">{{ $t('invite.another') }}</button>
@@ -82,7 +80,7 @@ const print = () => window.print()
         <code>{{ linkOf(r) }}</code>
         <span class="row noprint">
           <ShareKeys :link="linkOf(r)" :whom="r.name" small />
-          <button class="small" :disabled="busy" @click="run(() => text([r]))">{{ $t('invite.text') }}</button>
+          <button class="small" @click="attempt(() => text([r]))">{{ $t('invite.text') }}</button>
         </span>
       </div>
     </article>

@@ -2,7 +2,6 @@
 import { watch } from 'vue'
 import { usePeople } from '../../people/store'
 import { useRecord } from '../../record/store'
-import { useBusy } from '../../ui/busy'
 import { attempt } from '../../ui/fault'
 import Modal from '../../ui/Modal.vue'
 import { stamp } from '../../ui/time'
@@ -13,7 +12,6 @@ import { useVetting } from './vetting'
 /** Lets a dispatcher decide about the phones that wait. */
 const emit = defineEmits<{ close: [] }>()
 const [vetting, people, record] = [useVetting(), usePeople(), useRecord()]
-const { busy, run } = useBusy()
 void attempt(people.load)
 watch(() => vetting.waiting.length, (n) => { if (!n) emit('close') })
 /** The claimed entry may have been merged since. */
@@ -33,13 +31,13 @@ const mobilesOf = (p: EnrolledPhone) => people.contacts.get(claimed(p) || p.unit
       <td>
         <span class="row">
           <button
-            v-if="p.claim" class="small primary" :disabled="busy" data-testid="vet-same"
-            @click="run(() => vetting.merge(p.unit, claimed(p)))"
+            v-if="p.claim" class="small primary" data-testid="vet-same"
+            @click="attempt(() => vetting.merge(p.unit, claimed(p)))"
           >{{ $t('vet.same') }}</button>
-          <button class="small" :disabled="busy" data-testid="vet-admit" @click="run(() => vetting.admit(p.unit))">
+          <button class="small" data-testid="vet-admit" @click="attempt(() => vetting.admit(p.unit))">
             {{ $t(p.claim ? 'vet.other' : 'vet.admit') }}
           </button>
-          <button class="small danger" :disabled="busy" data-testid="vet-revoke" @click="run(() => useInvitations().revoke(p))">
+          <button class="small danger" data-testid="vet-revoke" @click="attempt(() => useInvitations().revoke(p))">
             {{ $t('invite.revoke') }}
           </button>
         </span>

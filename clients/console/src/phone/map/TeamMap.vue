@@ -75,8 +75,8 @@ const news = computed(() => {
     </MapView>
     <small v-if="news" class="floating" role="status" data-testid="map-news">{{ news }}</small>
     <div class="map-keys floating">
-      <button :aria-label="words.map.nearer" @click="shown?.camera.zoom(1)"><Icon name="plus" /></button>
-      <button :aria-label="words.map.farther" @click="shown?.camera.zoom(-1)"><Icon name="minus" /></button>
+      <button :aria-label="words.map.nearer" data-always @click="shown?.camera.zoom(1)"><Icon name="plus" /></button>
+      <button :aria-label="words.map.farther" data-always @click="shown?.camera.zoom(-1)"><Icon name="minus" /></button>
       <button :aria-label="words.map.fit" @click="shown?.camera.fit()"><Icon name="fit" /></button>
       <button
         v-if="map.atlas.maps.value.some((m) => m.role === 'imagery')" :aria-label="words.map.imagery"

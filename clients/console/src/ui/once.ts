@@ -1,0 +1,93 @@
+import { perform } from '../wire/act'
+import { Listeners } from './listeners'
+import { PAUSED_ATTRIBUTE, STILL_MS } from './still'
+
+// One press does one thing. DESIGN.md explains how.
+
+/** Controls on which every press counts: talk keys, calls for help, and keys that are pressed in a row. */
+const ALWAYS = '[data-hold], [data-always]'
+/** A second tap within this distance was aimed at the same thing. */
+const SAME_SPOT_PX = 16
+
+/** A page in a window of its own has other classes, so `instanceof` would fail. */
+const within = (target: EventTarget | null, selector: string) => (target as Element | null)?.closest?.(selector) ?? null
+
+/** `disabled` would take the focus away, and belongs to the template. */
+function showBusy(control: Element): () => void {
+  const buttons = control.matches('form')
+    ? [...(control as HTMLFormElement).elements].filter((x) => (x as HTMLButtonElement).type === 'submit')
+    : [control]
+  const marked = buttons.filter((b) => !b.matches(ALWAYS))
+  for (const b of marked) b.setAttribute('aria-disabled', 'true')
+  return () => { for (const b of marked) b.removeAttribute('aria-disabled') }
+}
+
+const busy = new WeakSet<Element>()
+
+/** Makes a control ignore presses until its act has ended. `build/once.ts` wraps every button and form in this. */
+export default function once(handler?: (e: Event) => unknown): (e: Event) => unknown {
+  return (e) => {
+    const control = e.currentTarget as Element
+    if (control.closest(ALWAYS)) return handler?.(e)
+    if (busy.has(control)) {
+      e.preventDefault()
+      e.stopPropagation()
+      return undefined
+    }
+    const end = perform(control, () => handler?.(e))
+    if (!end) return undefined
+    busy.add(control)
+    const showIdle = showBusy(control)
+    return end.finally(() => { busy.delete(control); showIdle() })
+  }
+}
+
+/** A finger seldom hits a spot twice, so all of the button that is under it pauses, also one that comes later. */
+function pauseUnder(host: Window, tap: MouseEvent): void {
+  const paused = new Set<Element>()
+  let frame = 0
+  const look = () => {
+    const button = within(host.document.elementFromPoint(tap.clientX, tap.clientY), 'button, a, summary, label')
+    if (button && !button.closest(ALWAYS)) paused.add(button)
+    for (const b of paused) b.toggleAttribute(PAUSED_ATTRIBUTE, true)
+    frame = host.requestAnimationFrame(look)
+  }
+  look()
+  host.setTimeout(() => {
+    host.cancelAnimationFrame(frame)
+    for (const b of paused) b.removeAttribute(PAUSED_ATTRIBUTE)
+  }, STILL_MS)
+}
+
+/** Drops the second half of a double click, tap or Enter, whatever has taken the first half's place. */
+export function dropSecondPresses(host: Window): () => void {
+  let first: MouseEvent | undefined
+  let firstEnter: KeyboardEvent | undefined
+  let byFinger = false
+  const follows = (e: Event, earlier: Event) => e.timeStamp - earlier.timeStamp < STILL_MS
+  // The system counts a mouse's clicks, but Safari doesn't count taps.
+  const isDouble = (e: MouseEvent, earlier: MouseEvent) => follows(e, earlier)
+    && (byFinger ? Math.hypot(e.clientX - earlier.clientX, e.clientY - earlier.clientY) < SAME_SPOT_PX : e.detail > 1)
+
+  const listeners = new Listeners({ capture: true })
+  listeners.add(host, 'pointerdown', (e) => { byFinger = e.pointerType !== 'mouse' })
+  listeners.add(host, 'input', () => { firstEnter = undefined })
+  listeners.add(host, 'click', (e) => {
+    if (!e.detail || within(e.target, ALWAYS)) return // the keyboard's and scripts' clicks have no count
+    if (first && isDouble(e, first)) {
+      e.preventDefault()
+      e.stopImmediatePropagation()
+      return
+    }
+    first = within(e.target, 'button') ? e : undefined
+    if (first && byFinger) pauseUnder(host, e)
+  })
+  listeners.add(host, 'keydown', (e) => {
+    const onControl = within(e.target, 'button, input') && !within(e.target, ALWAYS)
+    if (e.key !== 'Enter' || e.isComposing || !onControl) firstEnter = undefined
+    // Listeners still get the key, since a headset's talk key may send Enter.
+    else if (e.repeat || (firstEnter && follows(e, firstEnter))) e.preventDefault()
+    else firstEnter = e
+  })
+  return () => listeners.remove()
+}

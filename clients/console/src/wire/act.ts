@@ -1,0 +1,58 @@
+import { newID } from './id'
+import type { ID } from './types'
+
+/** After this time the same press means a new act, since somebody may have undone the first. */
+export const RETRY_WITHIN_MS = 10 * 60_000
+
+/** The keys of the changes that the server hasn't answered, by their content. */
+type Unanswered = Map<string, { key: ID; at: number }>
+interface Act { before: Unanswered; unanswered: Unanswered }
+
+const running = new Set<Act>()
+const leftBy = new WeakMap<object, Unanswered>()
+/** The changes that the running handler has started. It may not return them, as when it only emits an event. */
+let started: Promise<unknown>[] | undefined
+
+/** Runs a control's handler as one act. Returns a promise of the act's end, or nothing if it is over already. */
+export function perform(control: object, handler: () => unknown): Promise<void> | undefined {
+  const act: Act = { before: leftBy.get(control) ?? new Map() as Unanswered, unanswered: new Map() }
+  const [outer, work] = [started, [] as Promise<unknown>[]]
+  let result: unknown
+  running.add(act)
+  started = work
+  try { result = handler() } finally {
+    started = outer
+    if (result instanceof Promise) work.push(result)
+    if (!work.length) running.delete(act)
+  }
+  if (!work.length) return undefined
+  return Promise.allSettled(work).then(async () => {
+    running.delete(act)
+    if (act.unanswered.size) leftBy.set(control, act.unanswered)
+    await result // a failure still reaches Vue
+  })
+}
+
+/** Takes the key that this change had when the same control was pressed before, if it got no answer then. */
+function takeKey(content: string): ID | undefined {
+  for (const { before } of running) {
+    const earlier = before.get(content)
+    before.delete(content)
+    if (earlier && Date.now() - earlier.at < RETRY_WITHIN_MS) return earlier.key
+  }
+  return undefined
+}
+
+/** Sends a change under its Idempotency-Key. `mayRecur` says after which failures a retry must have the same key. */
+export function change<T>(
+  content: string, send: (key: ID) => Promise<T>, mayRecur: (err: unknown) => boolean,
+): Promise<T> {
+  // A browser can't tell which of the running acts has asked, so each of them keeps the key.
+  const [acts, key] = [[...running], takeKey(content) ?? newID()]
+  const sent = send(key).catch((err: unknown) => {
+    if (mayRecur(err)) for (const act of acts) act.unanswered.set(content, { key, at: Date.now() })
+    throw err
+  })
+  started?.push(sent)
+  return sent
+}
