@@ -1,10 +1,13 @@
 // @vitest-environment node
+import { readFileSync } from 'node:fs'
 import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest'
 import * as data from '../mock/data'
 import { CODE } from '../mock/phones'
+import { run } from '../mock/plans'
 import { Mock } from '../mock/server'
 import { own, receipts, warn } from '../mock/warnings'
+import { sources } from '../unit/sources'
 import { launch, login, visit } from './launch'
 import { installPresser } from './once/presser'
 import { walk } from './once/walk'
@@ -12,6 +15,7 @@ import { walk } from './once/walk'
 /** Only a test that hangs takes so long. */
 const LIMIT_MS = 600_000
 const PHONE_READY = '[data-testid=media-state][data-connected=true]'
+const texts = sources('src').filter((f) => /(texts|words)\.ts$/.test(f)).map((f) => readFileSync(f, 'utf8')).join('\n')
 let browser: Browser
 let site: Mock
 beforeAll(async () => { browser = await launch() }, LIMIT_MS)
@@ -25,7 +29,7 @@ afterEach(async () => {
 async function open(options: BrowserContextOptions): Promise<Page> {
   const context = await browser.newContext({ ...options, serviceWorkers: 'block', acceptDownloads: false })
   context.setDefaultTimeout(120_000)
-  await context.addInitScript(installPresser)
+  await context.addInitScript(installPresser, texts)
   return await context.newPage()
 }
 async function openDesk(): Promise<Page> {
@@ -68,7 +72,18 @@ async function pressSpotTwice(control: Locator, by: 'mouse' | 'touch', between: 
 it('adds one step to a running plan for a double click', async () => {
   const page = await openDesk()
   await visit(page, 'plans')
-
+  site.commit('plan_run', run.id, run)
+  await page.getByTestId('run-add').click()
+  await page.getByTestId('step-title').fill('巡堤')
+  await page.getByTestId('step-text').fill('每小时一次')
+  const added = () => site.requests.filter((r) => r === `POST /api/v1/plan-runs/${run.id}/steps`)
+  // The mock refuses the step, so the form stays, and is ready again for the second click.
+  const isAnswered = async () => {
+    await expect.poll(added, { timeout: LIMIT_MS }).toHaveLength(1)
+    await page.getByTestId('step-add').click({ trial: true })
+  }
+  await pressSpotTwice(page.getByTestId('step-add'), 'mouse', isAnswered)
+  expect(added()).toHaveLength(1)
 }, LIMIT_MS)
 
 it('makes one change when any control of the desk is pressed twice', async () => {

@@ -6,14 +6,18 @@ export interface Presser {
   /** From now on no change reaches the server. */
   intercept(): void
   controls(): Promise<string[]>
+  closeDialogs(): Promise<void>
   /** Presses a control that is in sight, and returns whether there was one. */
   press(name: string): Promise<boolean>
   pressTwice(name: string): Promise<Outcome | undefined>
 }
 declare global { interface Window { presser: Presser } }
 
-/** Runs in the page, before its scripts. A change waits as on a slow link, and is then refused, so the site stays as it is. */
-export function installPresser(): void {
+/**
+ * Runs in the page, before its scripts. A change waits as on a slow link, and is then refused, so the site stays as it
+ * is. `texts` is the source of all our labels.
+ */
+export function installPresser(texts: string): void {
   /** These ask, or are sent without a press. */
   const NO_ACT = /\/(preview|forecast|check|estimate|ways\/.*|lookups|session|me\/(active|token|battery|consent|arrangements.*))(\?|$)/
   const realFetch = window.fetch.bind(window)
@@ -43,16 +47,22 @@ export function installPresser(): void {
     }
   }
 
-  /** The rows of a list have the same controls, so numbers and IDs don't count. */
+  const ours = new Set([...texts.matchAll(/'([^'\n]*)'/g)].map((m) => m[1]))
+  const labelOf = (b: HTMLElement) => b.getAttribute('aria-label') ?? b.textContent.trim()
+  /** The rows of a list have the same controls, so names, numbers and IDs don't count. */
   function nameOf(b: HTMLElement): string {
-    const dialog = b.closest('[role=dialog]')?.getAttribute('aria-label') ?? ''
-    const name = b.dataset.testid ?? `${dialog}/${b.getAttribute('aria-label') ?? b.textContent.trim().slice(0, 12)}`
-    return name.replace(/[0-9a-f]{32}|\d+/g, '#')
+    if (b.dataset.testid) return b.dataset.testid.replace(/[0-9a-f]{32}|\d+|\P{ASCII}+/gu, '#')
+    const place = b.closest('[role=dialog]')?.querySelector('form')?.getAttribute('id') ?? b.parentElement!.classList[0]
+    const component = b.getAttributeNames().find((a) => a.startsWith('data-v-'))
+    return [component, place, ours.has(labelOf(b)) ? labelOf(b) : ''].join('/')
   }
+  const isLeftOut = (b: HTMLElement) =>
+    !!b.closest('[data-hold], [data-always], .toasts, [data-testid^=rail-]') || ['关闭', '取消'].includes(labelOf(b))
   function inSight(): HTMLButtonElement[] {
     const top = [...document.querySelectorAll('#dialogs > *, .urgent')].at(-1) ?? document
     for (const details of top.querySelectorAll('details')) details.open = true
-    return [...top.querySelectorAll('button')].filter((b) => b.checkVisibility() && !b.closest('[data-hold], [data-always]'))
+    // The menu shows a page's tab only when its section is open.
+    return [...top.querySelectorAll('button')].filter((b) => (b.checkVisibility() || b.closest('nav')) && !isLeftOut(b))
   }
 
   function fill(field: HTMLInputElement | HTMLSelectElement): void {
@@ -91,7 +101,7 @@ export function installPresser(): void {
     const button = await prepare(name)
     if (!button) return undefined
     ;[changes, held] = [[], []]
-    const before = inSight().map(nameOf).join()
+    const [before, address] = [inSight().map(nameOf).join(), location.hash]
     const click = async () => { if (button.isConnected) button.click(); await Promise.resolve() } // Vue draws meanwhile
     await click()
     await click()
@@ -102,7 +112,14 @@ export function installPresser(): void {
     const sent = changes.splice(0)
     // Two presses leave a switch as it was.
     if (!sent.length && inSight().map(nameOf).join() === before) await click()
-    return { changes: sent, controls: await controls() }
+    const hasLeftPage = location.hash !== address && !name.startsWith('nav-') // the menu leads there too
+    return { changes: sent, controls: hasLeftPage ? [] : await controls() }
   }
-  window.presser = { intercept: () => { intercepts = true }, controls, press, pressTwice }
+  async function closeDialogs(): Promise<void> {
+    for (let i = 0; i < 3; i++) {
+      document.body.dispatchEvent(new KeyboardEvent('keydown', { key: 'Escape', bubbles: true, cancelable: true }))
+      await Promise.resolve()
+    }
+  }
+  window.presser = { intercept: () => { intercepts = true }, controls, closeDialogs, press, pressTwice }
 }

@@ -7,6 +7,7 @@ const MAX_DEPTH = 4
 /** The controls that have sent a change, and those among them that sent one twice. */
 export interface Findings { pressed: number; submitting: string[]; doubled: string[] }
 
+const isMenu = (name: string) => /^(nav|tab)-/.test(name)
 const isDoubled = (changes: Change[]) => changes.some((a) => changes.some((b) => a.what === b.what && a.key !== b.key))
 
 /** Presses every control twice that can be reached from the page as it opens. */
@@ -24,15 +25,17 @@ export async function walk(page: Page, ready: string): Promise<Findings> {
     await page.locator(ready).first().waitFor({ state: 'attached' })
     return await page.evaluate(() => { window.presser.intercept(); return window.presser.controls() })
   }
-  /** Tries the short ways to a control first, since opening the page takes longest. */
+  /** Opens the page anew only if the way's first step has gone, as after a log-out, since that takes long. */
   async function reach(way: string[], name: string) {
-    let outcome = await pressTwice(name)
+    const outcome = await pressTwice(name)
     if (outcome) return outcome
-    await page.keyboard.press('Escape')
-    if ((outcome = await pressTwice(name))) return outcome
-    for (const step of way) await press(step)
-    if ((outcome = await pressTwice(name))) return outcome
-    await reopen()
+    const controls = await page.evaluate(() => window.presser.closeDialogs().then(() => window.presser.controls()))
+    if (controls.includes(name)) return await pressTwice(name)
+    if (home && !isMenu(way[0] ?? name) && controls.includes(home)) await press(home)
+    else if (!controls.includes(way[0] ?? name)) {
+      process.stderr.write('R ') //DBG
+      await reopen()
+    }
     for (const step of way) await press(step)
     return await pressTwice(name)
   }
@@ -40,7 +43,9 @@ export async function walk(page: Page, ready: string): Promise<Findings> {
     const unseen = controls.filter((name) => !seen.has(name))
     for (const name of unseen) seen.add(name)
     for (const name of unseen) {
+      const t0 = Date.now() //DBG
       const outcome = await reach(way, name)
+      process.stderr.write(`${Date.now() - t0} ${way.join('>')} > ${name} ${outcome?.changes.length}\n`) //DBG
       if (!outcome) continue
       found.pressed++
       if (outcome.changes.length) found.submitting.push(name)
@@ -48,6 +53,9 @@ export async function walk(page: Page, ready: string): Promise<Findings> {
       if (way.length < MAX_DEPTH) await explore([...way, name], outcome.controls)
     }
   }
-  await explore([], await reopen())
+  // The menu comes last, so that the first page is still there for its own controls.
+  const atStart = await reopen()
+  const home = atStart.find(isMenu)
+  await explore([], atStart.toSorted((a, b) => Number(isMenu(a)) - Number(isMenu(b))))
   return found
 }

@@ -1,0 +1,155 @@
+import { readFileSync } from 'node:fs'
+import { createPinia, setActivePinia } from 'pinia'
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { h, nextTick, shallowRef } from 'vue'
+import EntryLine from '../../src/duty/EntryLine.vue'
+import AreaActions from '../../src/map/tools/AreaActions.vue'
+import ChatComposer from '../../src/phone/chat/ChatComposer.vue'
+import { useCompose } from '../../src/phone/compose'
+import { useOutbox } from '../../src/phone/outbox/store'
+import LoginAlert from '../../src/security/LoginAlert.vue'
+import once, { dropSecondPresses } from '../../src/ui/once'
+import { STILL_MS } from '../../src/ui/still'
+import { RETRY_WITHIN_MS } from '../../src/wire/act'
+import { post } from '../../src/wire/http'
+import { at, show } from './page'
+import { sources } from './sources'
+
+let keys: string[]
+let answer: () => Promise<Response>
+let hide: (() => void) | undefined
+const never = () => new Promise<never>(() => undefined)
+const lost = () => Promise.reject(new TypeError('no answer'))
+const settled = () => vi.advanceTimersByTimeAsync(0)
+beforeEach(() => {
+  vi.useFakeTimers()
+  localStorage.clear()
+  setActivePinia(createPinia())
+  ;[keys, answer] = [[], never]
+  vi.stubGlobal('fetch', (_: string, init: { method: string; headers: Record<string, string> }) => {
+    if (init.method === 'GET') return never()
+    keys.push(init.headers['Idempotency-Key'])
+    return answer()
+  })
+})
+afterEach(() => { hide?.(); hide = undefined; vi.useRealTimers(); vi.unstubAllGlobals() })
+
+const field = () => document.querySelector<HTMLInputElement>('form input:not([type=file]), form textarea')!
+async function type(value: string): Promise<void> {
+  Object.assign(field(), { value }).dispatchEvent(new Event('input'))
+  await nextTick()
+}
+async function submit(): Promise<void> {
+  document.querySelector('form')!.dispatchEvent(new Event('submit', { cancelable: true }))
+  await settled()
+}
+
+describe('an act', () => {
+  it('keeps its form busy until the answer has come', async () => {
+    const reply = Promise.withResolvers<Response>()
+    answer = () => reply.promise
+    hide = show(EntryLine)
+    await type('已封路')
+    await submit()
+    await submit()
+    expect([keys.length, at('entry-save').getAttribute('aria-disabled')]).toEqual([1, 'true'])
+    reply.resolve(new Response('{}'))
+    await vi.waitFor(() => expect(at('entry-save').hasAttribute('aria-disabled')).toBe(false))
+  })
+
+  it('keeps its key for a retry, but not for other words, after a refusal, or much later', async () => {
+    hide = show(EntryLine)
+    async function write(text: string, reply: typeof answer): Promise<void> {
+      answer = reply
+      await type(text)
+      await submit()
+      await vi.waitFor(() => expect(at('entry-save').hasAttribute('aria-disabled')).toBe(false))
+    }
+    await write('甲', lost)
+    await write('甲', lost)
+    await write('甲', async () => new Response('{}'))
+    await write('甲', lost)
+    await write('乙', async () => new Response('{"error":{"fault":"bad_request"}}', { status: 400 }))
+    await write('乙', lost)
+    vi.setSystemTime(Date.now() + RETRY_WITHIN_MS)
+    await write('乙', lost)
+    expect(keys.map((key) => keys.indexOf(key))).toEqual([0, 0, 0, 3, 4, 5, 6])
+  })
+
+  it('waits for a change that its handler doesn\'t return, and holds up no other row', () => {
+    const row = (n: number) => h('button', { onClick: once(() => { void post(`/matters/${n}/take`) }) })
+    hide = show({ render: () => [row(1), row(2)] })
+    for (const b of document.querySelectorAll('button')) { b.click(); b.click() }
+    expect(keys).toHaveLength(2)
+  })
+
+  it('never holds up a call for help', () => {
+    hide = show(LoginAlert, { user: 'li', password: 'secret' })
+    at('login-alert').click()
+    at('login-alert').click()
+    expect(keys).toHaveLength(2)
+  })
+
+  it('sends a phone\'s text once, however slow its disk is', async () => {
+    const write = vi.spyOn(useOutbox(), 'write').mockImplementation(never)
+    useCompose().note('堤坝正常')
+    hide = show(ChatComposer, { chat: useCompose().chat })
+    await submit()
+    await submit()
+    expect(write).toHaveBeenCalledOnce()
+  })
+
+  it('has no button or form that the template compiler doesn\'t see', () => {
+    const byHand = /\b(h|createElement)\('(button|form)'|(addEventListener|useEvent)\('submit'/
+    expect(sources('src').filter((file) => byHand.test(readFileSync(file, 'utf8')))).toEqual([])
+  })
+})
+
+describe('a second press', () => {
+  beforeEach(() => {
+    document.body.innerHTML = '<button data-testid="a"></button><button data-testid="b"></button>'
+      + '<button data-testid="talk" data-hold></button><button data-testid="help" data-always></button>'
+    hide = dropSecondPresses(window)
+  })
+  const passes = (id: string, timeStamp: number, e: Event) =>
+    at(id).dispatchEvent(Object.defineProperty(e, 'timeStamp', { value: timeStamp }))
+  const init = { bubbles: true, cancelable: true }
+  function click(id: string, ms: number, detail: number, pointerType = 'mouse', clientX = 0): boolean {
+    passes(id, ms, new PointerEvent('pointerdown', { ...init, pointerType }))
+    return passes(id, ms, new MouseEvent('click', { ...init, detail, clientX }))
+  }
+
+  it('is dropped whatever it hits, but steady clicking goes on', () => {
+    expect([click('a', 0, 1), click('b', 200, 2), click('b', STILL_MS, 3), click('a', STILL_MS + 50, 1)])
+      .toEqual([true, false, true, true])
+  })
+  it('of a finger is known by its place', () => {
+    expect([click('a', 0, 1, 'touch'), click('b', 100, 1, 'touch', 5), click('b', 200, 1, 'touch', 60)])
+      .toEqual([true, false, true])
+  })
+  it('counts on the talk key and on a call for help', () => {
+    expect([click('a', 0, 1), click('talk', 100, 2), click('help', 200, 3)]).toEqual([true, true, true])
+  })
+  it('of Enter is dropped, unless something was typed in between', () => {
+    const enter = (ms: number, repeat = false) => passes('a', ms, new KeyboardEvent('keydown', { ...init, key: 'Enter', repeat }))
+    expect([enter(0), enter(100), enter(900, true), enter(1000)]).toEqual([true, false, false, true])
+    passes('a', 1050, new Event('input', init))
+    expect(enter(1100)).toBe(true)
+  })
+})
+
+it('keeps the words of an order with their area', async () => {
+  const around = (lat: number) => ({ polygons: [], circles: [{ centre: { lat, lon: 119 }, metres: 500 }] })
+  const area = shallowRef(around(28))
+  hide = show({ render: () => h(AreaActions, { area: area.value }) })
+  Object.assign(at('area-evacuate'), { disabled: false }).click() // nobody is in the area
+  await nextTick()
+  const usual = field().value
+  await type('上溪村向小学撤离')
+  area.value = around(29)
+  await nextTick()
+  expect(field().value).toBe(usual)
+  area.value = around(28)
+  await nextTick()
+  expect(field().value).toBe('上溪村向小学撤离')
+})
