@@ -85,7 +85,7 @@ const withdraw = () => attempt(async () => {
           :aria-label="$t('partners.why')"
         />
         <button
-          class="primary" :disabled="(needsOther && !note.trim())" data-testid="disclosure-approve"
+          class="primary" :disabled="needsOther && !note.trim()" data-testid="disclosure-approve"
           @click="approve"
         >
           {{ $t(needsOther ? 'partners.go_ahead' : 'partners.approve') }}

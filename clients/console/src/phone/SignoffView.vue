@@ -28,11 +28,12 @@ function choose(next: string): void {
 
 async function decide(decision: 'sign' | 'reject'): Promise<void> {
   const texts = words.value.signoff
-  const { title } = request.value!
+  const { id: decided, title } = request.value!
   try {
     await store.decide(request.value!, decision, note.value)
     done.value = `${decision === 'sign' ? texts.signed : texts.rejected}：${title}`
   } catch (err) { failed.value = err instanceof WireError && !err.transient ? texts.refused : texts.unanswered }
+  id.value = decided // the answer stands with its request, also if another was chosen meanwhile
 }
 </script>
 

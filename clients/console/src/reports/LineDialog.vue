@@ -19,7 +19,7 @@ async function submit() {
       <label class="field"><span>{{ label }}</span><input v-model="text" autofocus :maxlength="optional ? 500 : 40" data-testid="line" /></label>
     </form>
     <template #actions>
-      <button form="report-line" class="primary" data-testid="line-save" :disabled="(!optional && !text.trim())">{{ title }}</button>
+      <button form="report-line" class="primary" data-testid="line-save" :disabled="!optional && !text.trim()">{{ title }}</button>
     </template>
   </Modal>
 </template>

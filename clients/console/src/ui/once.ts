@@ -1,4 +1,4 @@
-import { perform } from '../wire/act'
+import { include, perform } from '../wire/act'
 import { Listeners } from './listeners'
 import { PAUSED_ATTRIBUTE, STILL_MS } from './still'
 
@@ -25,7 +25,7 @@ function showBusy(control: Element): () => void {
 const busy = new WeakSet<Element>()
 
 /** Makes a control ignore presses until its act has ended. `build/once.ts` wraps every button and form in this. */
-export default function once(handler?: (e: Event) => unknown): (e: Event) => unknown {
+export function once(handler?: (e: Event) => unknown): (e: Event) => unknown {
   return (e) => {
     const control = e.currentTarget as Element
     if (control.closest(ALWAYS)) return handler?.(e)
@@ -41,6 +41,10 @@ export default function once(handler?: (e: Event) => unknown): (e: Event) => unk
     return end.finally(() => { busy.delete(control); showIdle() })
   }
 }
+
+/** `emit` drops what its handler returns, so the button that has emitted would seem to be done. */
+export const partOfAct = (handler?: (...args: unknown[]) => unknown) =>
+  (...args: unknown[]): unknown => include(handler?.(...args))
 
 /** A finger seldom hits a spot twice, so all of the button that is under it pauses, also one that comes later. */
 function pauseUnder(host: Window, tap: MouseEvent): void {

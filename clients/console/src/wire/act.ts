@@ -10,8 +10,14 @@ interface Act { before: Unanswered; unanswered: Unanswered }
 
 const running = new Set<Act>()
 const leftBy = new WeakMap<object, Unanswered>()
-/** The changes that the running handler has started. It may not return them, as when it only emits an event. */
+/** The work that the running handler has started. It may not return that, as when it only emits an event. */
 let started: Promise<unknown>[] | undefined
+
+/** Makes the act whose handler is running, if any, last until some work has ended. */
+export function include<T>(work: T): T {
+  if (work instanceof Promise) started?.push(work)
+  return work
+}
 
 /** Runs a control's handler as one act. Returns a promise of the act's end, or nothing if it is over already. */
 export function perform(control: object, handler: () => unknown): Promise<void> | undefined {
@@ -20,9 +26,8 @@ export function perform(control: object, handler: () => unknown): Promise<void> 
   let result: unknown
   running.add(act)
   started = work
-  try { result = handler() } finally {
+  try { result = include(handler()) } finally {
     started = outer
-    if (result instanceof Promise) work.push(result)
     if (!work.length) running.delete(act)
   }
   if (!work.length) return undefined
@@ -49,10 +54,8 @@ export function change<T>(
 ): Promise<T> {
   // A browser can't tell which of the running acts has asked, so each of them keeps the key.
   const [acts, key] = [[...running], takeKey(content) ?? newID()]
-  const sent = send(key).catch((err: unknown) => {
+  return include(send(key).catch((err: unknown) => {
     if (mayRecur(err)) for (const act of acts) act.unanswered.set(content, { key, at: Date.now() })
     throw err
-  })
-  started?.push(sent)
-  return sent
+  }))
 }

@@ -47,9 +47,16 @@ async function openPhone(): Promise<Page> {
   return page
 }
 
+/** Waits until a button takes presses. A new one is paused only in its first frame. */
+const untilReady = (button: Locator) => button.evaluate(async (b) => {
+  for (let calm = 0; calm < 3; calm = b.matches('[data-still], [aria-disabled]') ? 0 : calm + 1) {
+    await new Promise(requestAnimationFrame)
+  }
+})
+
 /** Presses a spot twice, as a hand does. The presses are dated 0.15 s apart, however long `between` takes. */
 async function pressSpotTwice(control: Locator, by: 'mouse' | 'touch', between: () => Promise<unknown>): Promise<void> {
-  await control.click({ trial: true })
+  await untilReady(control)
   const box = (await control.boundingBox())!
   const [x, y, start] = [box.x + box.width / 2, box.y + box.height / 2, Date.now() / 1000]
   const input = await control.page().context().newCDPSession(control.page())
@@ -74,13 +81,15 @@ it('adds one step to a running plan for a double click', async () => {
   await visit(page, 'plans')
   site.commit('plan_run', run.id, run)
   await page.getByTestId('run-add').click()
+  await page.getByTestId('step-kind').selectOption('message')
   await page.getByTestId('step-title').fill('巡堤')
+  await page.getByTestId('step-to').locator('input').fill('值班席')
   await page.getByTestId('step-text').fill('每小时一次')
   const added = () => site.requests.filter((r) => r === `POST /api/v1/plan-runs/${run.id}/steps`)
   // The mock refuses the step, so the form stays, and is ready again for the second click.
   const isAnswered = async () => {
     await expect.poll(added, { timeout: LIMIT_MS }).toHaveLength(1)
-    await page.getByTestId('step-add').click({ trial: true })
+    await untilReady(page.getByTestId('step-add'))
   }
   await pressSpotTwice(page.getByTestId('step-add'), 'mouse', isAnswered)
   expect(added()).toHaveLength(1)
@@ -88,14 +97,14 @@ it('adds one step to a running plan for a double click', async () => {
 
 it('makes one change when any control of the desk is pressed twice', async () => {
   const found = await walk(await openDesk(), '[data-testid=group-10001-listen]')
-  console.log(`The desk: ${found.pressed} controls pressed, of which ${found.submitting.length} submit`, found.submitting.join(' '))
+  console.log(`The desk: ${found.pressed} controls pressed, of which ${found.submitting.length} submit`)
   expect(found.doubled).toEqual([])
-  expect(found.submitting.length).toBeGreaterThan(30)
+  expect(found.submitting.length).toBeGreaterThan(40) // half of today's, so the walk hasn't got stuck
 }, LIMIT_MS)
 
 it('makes one change when any control of the phone is pressed twice', async () => {
   const found = await walk(await openPhone(), PHONE_READY)
-  console.log(`The phone: ${found.pressed} controls pressed, of which ${found.submitting.length} submit`, found.submitting.join(' '))
+  console.log(`The phone: ${found.pressed} controls pressed, of which ${found.submitting.length} submit`)
   expect(found.doubled).toEqual([])
   expect(found.submitting).toContain('send')
 }, LIMIT_MS)
@@ -120,7 +129,7 @@ it('confirms only what was on the phone\'s screen for a double tap', async () =>
   await screen.filter({ hasText: '还有' }).waitFor()
   const [first, second] = (await screen.getAttribute('aria-label')) === own[0].title ? own : own.toReversed()
   const confirmed = () => receipts.filter(([, state]) => state === 'confirmed').map(([id]) => id)
-  const secondIsReady = () => screen.filter({ hasText: second.title }).getByTestId('confirm').click({ trial: true })
+  const secondIsReady = () => untilReady(screen.filter({ hasText: second.title }).getByTestId('confirm'))
   await pressSpotTwice(page.getByTestId('confirm'), 'touch', secondIsReady)
   await expect.poll(confirmed, { timeout: LIMIT_MS }).toEqual([first.id])
   expect(await screen.getAttribute('aria-label')).toBe(second.title)

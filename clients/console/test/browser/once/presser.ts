@@ -71,9 +71,19 @@ export function installPresser(texts: string): void {
     else field.value = /number|numeric|tel/.test(field.type + field.inputMode) ? '10103' : 'Dike-12-north'
     for (const type of ['input', 'change']) field.dispatchEvent(new Event(type, { bubbles: true }))
   }
+  /** Some buttons come only when something is written. Returns a function that empties the fields again. */
+  async function write(): Promise<() => void> {
+    const empty = [...document.querySelectorAll<HTMLInputElement>('form textarea')].filter((x) => !x.value)
+    empty.forEach(fill)
+    await Promise.resolve()
+    return () => { for (const x of empty) Object.assign(x, { value: '' }).dispatchEvent(new Event('input')) }
+  }
   /** Finds a control, and fills in its form. */
   async function prepare(name: string): Promise<HTMLButtonElement | undefined> {
-    const all = inSight().filter((b) => nameOf(b) === name)
+    const named = () => inSight().filter((b) => nameOf(b) === name)
+    const erase = named().length ? undefined : await write()
+    const all = named()
+    if (!all.length) erase?.()
     const button = all.find((b) => !b.disabled) ?? all[0]
     const form = button?.type === 'submit' && button.form ? button.form : button?.closest('footer')?.parentElement
     if (!form) return button
@@ -90,7 +100,13 @@ export function installPresser(texts: string): void {
     return !!yes
   }
 
-  const controls = async () => { await settle(); return [...new Set(inSight().map(nameOf))] }
+  async function controls(): Promise<string[]> {
+    await settle()
+    const [names, erase] = [inSight().map(nameOf), await write()]
+    names.push(...inSight().map(nameOf))
+    erase()
+    return [...new Set(names)]
+  }
   async function press(name: string): Promise<boolean> {
     const button = await prepare(name)
     button?.click()

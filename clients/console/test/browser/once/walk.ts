@@ -25,17 +25,20 @@ export async function walk(page: Page, ready: string): Promise<Findings> {
     await page.locator(ready).first().waitFor({ state: 'attached' })
     return await page.evaluate(() => { window.presser.intercept(); return window.presser.controls() })
   }
-  /** Opens the page anew only if the way's first step has gone, as after a log-out, since that takes long. */
+  /** Opening the page anew takes long, so it comes last. */
   async function reach(way: string[], name: string) {
     const outcome = await pressTwice(name)
     if (outcome) return outcome
     const controls = await page.evaluate(() => window.presser.closeDialogs().then(() => window.presser.controls()))
     if (controls.includes(name)) return await pressTwice(name)
     if (home && !isMenu(way[0] ?? name) && controls.includes(home)) await press(home)
-    else if (!controls.includes(way[0] ?? name)) {
-      process.stderr.write('R ') //DBG
-      await reopen()
-    }
+    else if (!controls.includes(way[0] ?? name)) await reopen()
+    const again = await follow(way, name)
+    if (again || way.length !== 1 || !isMenu(way[0])) return again
+    await reopen() // an earlier press has changed what this page of the menu shows
+    return await follow(way, name)
+  }
+  async function follow(way: string[], name: string) {
     for (const step of way) await press(step)
     return await pressTwice(name)
   }
@@ -43,9 +46,7 @@ export async function walk(page: Page, ready: string): Promise<Findings> {
     const unseen = controls.filter((name) => !seen.has(name))
     for (const name of unseen) seen.add(name)
     for (const name of unseen) {
-      const t0 = Date.now() //DBG
       const outcome = await reach(way, name)
-      process.stderr.write(`${Date.now() - t0} ${way.join('>')} > ${name} ${outcome?.changes.length}\n`) //DBG
       if (!outcome) continue
       found.pressed++
       if (outcome.changes.length) found.submitting.push(name)
