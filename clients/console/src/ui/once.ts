@@ -10,12 +10,12 @@ const ALWAYS = '[data-hold], [data-always]'
 const SAME_SPOT_PX = 16
 
 /** A page in a window of its own has other classes, so `instanceof` would fail. */
-const within = (target: EventTarget | null, selector: string) => (target as Element | null)?.closest?.(selector) ?? null
+const within = (target: EventTarget | null, selector: string) => (target as Element | null)?.closest?.(selector)
 
 /** `disabled` would take the focus away, and belongs to the template. */
 function showBusy(control: Element): () => void {
   const buttons = control.matches('form')
-    ? [...(control as HTMLFormElement).elements].filter((x) => (x as HTMLButtonElement).type === 'submit')
+    ? [...control.elements].filter((x) => (x as HTMLButtonElement).type === 'submit')
     : [control]
   const marked = buttons.filter((b) => !b.matches(ALWAYS))
   for (const b of marked) b.setAttribute('aria-disabled', 'true')

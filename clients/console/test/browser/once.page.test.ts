@@ -106,7 +106,7 @@ it('makes one change when any control of the phone is pressed twice', async () =
   const found = await walk(await openPhone(), PHONE_READY)
   console.log(`The phone: ${found.pressed} controls pressed, of which ${found.submitting.length} submit`)
   expect(found.doubled).toEqual([])
-  expect(found.submitting).toContain('send')
+  expect(found.submitting.length).toBeGreaterThan(8)
 }, LIMIT_MS)
 
 it('finds a form that goes round the mechanism', async () => {
@@ -127,7 +127,7 @@ it('confirms only what was on the phone\'s screen for a double tap', async () =>
   for (const title of ['暴雨红色预警', '台风红色预警']) warn(site, { title })
   const screen = page.getByTestId('own-warning')
   await screen.filter({ hasText: '还有' }).waitFor()
-  const [first, second] = (await screen.getAttribute('aria-label')) === own[0].title ? own : own.toReversed()
+  const [first, second] = (await screen.getAttribute('aria-label')) === own[0].title ? own : [own[1], own[0]]
   const confirmed = () => receipts.filter(([, state]) => state === 'confirmed').map(([id]) => id)
   const secondIsReady = () => untilReady(screen.filter({ hasText: second.title }).getByTestId('confirm'))
   await pressSpotTwice(page.getByTestId('confirm'), 'touch', secondIsReady)

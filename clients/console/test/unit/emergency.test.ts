@@ -75,6 +75,7 @@ it("explains why it doesn't dial", async () => {
     await nextTick()
     at('dial-submit').closest('form')!.dispatchEvent(new Event('submit'))
     expect(toasts.at(-1)!.text).toContain(why)
+    await vi.waitFor(() => expect(at('dial-submit').hasAttribute('aria-disabled')).toBe(false))
   }
   hide()
 })

@@ -46,14 +46,14 @@ async function submit(): Promise<void> {
 
 describe('an act', () => {
   it('keeps its form busy until the answer has come', async () => {
-    const reply = Promise.withResolvers<Response>()
-    answer = () => reply.promise
+    let reply!: (r: Response) => void
+    answer = () => new Promise((resolve) => { reply = resolve })
     hide = show(EntryLine)
     await type('已封路')
     await submit()
     await submit()
     expect([keys.length, at('entry-save').getAttribute('aria-disabled')]).toEqual([1, 'true'])
-    reply.resolve(new Response('{}'))
+    reply(new Response('{}'))
     await vi.waitFor(() => expect(at('entry-save').hasAttribute('aria-disabled')).toBe(false))
   })
 

@@ -39,7 +39,8 @@ export function installPresser(texts: string): void {
     return Response.json({ error: { fault: 'bad_request', reason: 'refused' } }, { status: 400 })
   }
 
-  const isSending = () => !held && !!document.querySelector('[data-testid=outbox]:not([data-waiting="0"])')
+  const SENDING = '.pocket [aria-disabled=true], [data-testid=outbox]:not([data-waiting="0"])'
+  const isSending = () => !held && !!document.querySelector(SENDING)
   async function settle(): Promise<void> {
     for (let [quiet, turns] = [0, 0]; quiet < 3 && turns < 400; turns++) {
       await new Promise((resolve) => setTimeout(resolve, 5))

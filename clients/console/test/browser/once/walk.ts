@@ -57,6 +57,6 @@ export async function walk(page: Page, ready: string): Promise<Findings> {
   // The menu comes last, so that the first page is still there for its own controls.
   const atStart = await reopen()
   const home = atStart.find(isMenu)
-  await explore([], atStart.toSorted((a, b) => Number(isMenu(a)) - Number(isMenu(b))))
+  await explore([], [...atStart.filter((name) => !isMenu(name)), ...atStart.filter(isMenu)])
   return found
 }
