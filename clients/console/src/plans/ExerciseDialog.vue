@@ -20,7 +20,6 @@ const chosenGateways = ref<string[]>([])
 const picker = ref<HTMLInputElement>()
 const failed = ref('')
 const detail = ref('')
-const busy = ref(false)
 const inForce = computed(() => realThings().join('、'))
 void attempt(async () => { gateways.value = await all('/exercises/gateways') })
 
@@ -33,7 +32,6 @@ async function scenario(): Promise<string | undefined> {
   return btoa(Array.from(new Uint8Array(octets), (b) => String.fromCharCode(b)).join(''))
 }
 async function begin() {
-  busy.value = true
   try {
     const x = await post<Exercise>('/exercises', {
       name: name.value,
@@ -44,7 +42,6 @@ async function begin() {
     store.chosen = { kind: 'exercise', id: x.id }
     emit('close')
   } catch (err) { [failed.value, detail.value] = [explain(err), technicalDetail(err)] }
-  busy.value = false
 }
 </script>
 
@@ -74,7 +71,7 @@ async function begin() {
       <TechnicalDetail v-if="failed" :text="detail" />
     </form>
     <template #actions>
-      <button :class="inForce ? 'danger' : 'primary'" form="exercise-form" :disabled="busy" data-testid="exercise-start">
+      <button :class="inForce ? 'danger' : 'primary'" form="exercise-form" data-testid="exercise-start">
         {{ $t(inForce ? 'exercise.start_anyway' : 'exercise.start') }}
       </button>
     </template>
