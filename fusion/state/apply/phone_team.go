@@ -246,11 +246,14 @@ func (c *Change) ownerLogsIn(p state.EnrolledPhone) bool {
 	return !c.hasNoOtherLogin(p.User) || (merged && slices.ContainsFunc(state.UsersOfUnit(c, p.Unit), logsIn))
 }
 
-// hasNoOtherLogin reports whether a user has neither a password nor another valid phone. It is false for a
-// security administrator, who may be the last one.
+// hasNoOtherLogin reports whether a user has neither a password nor another valid phone. It is false for an
+// administrator, who may be the last one.
 func (c *Change) hasNoOtherLogin(user string) bool {
 	u, _ := kv.Get[state.User](c, table.User.Named(user))
-	return !slices.Contains(u.Roles, fusion.SecurityAdmin) && !kv.Has(c, table.UserSecret.Named(user)) &&
+	isAdministrator := slices.ContainsFunc(u.Roles, func(r fusion.Role) bool {
+		return r == fusion.SecurityAdmin || (state.IsUpgraded(c) && (r == fusion.AuditAdmin || r == fusion.SystemAdmin))
+	})
+	return !isAdministrator && !kv.Has(c, table.UserSecret.Named(user)) &&
 		!slices.ContainsFunc(state.PhonesOf(c, user), func(p state.EnrolledPhone) bool { return p.Ended(c.AsOf(p.At)) == 0 })
 }
 
