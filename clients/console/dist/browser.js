@@ -29,7 +29,7 @@
     note.setAttribute('role', 'alert')
     note.style.cssText = 'position:fixed;top:0;left:0;right:0;z-index:100;margin:0;padding:.6em 1em;' +
       'background:#ffe9a8;color:#13202b;font-size:18px'
-    note.appendChild(document.createTextNode(/^en/.test(navigator.language) ? TOO_OLD.en : TOO_OLD.zh))
+    note.appendChild(document.createTextNode(/^zh/.test(navigator.language || 'zh') ? TOO_OLD.zh : TOO_OLD.en))
     note.onclick = function () { note.style.display = 'none' }
     document.body.appendChild(note)
     if (!hasStarted()) document.getElementById('app').innerHTML = '' // the phone's page would say "opening…" for ever
