@@ -1,6 +1,7 @@
 package server
 
 import (
+	"fmt"
 	"net/http"
 	"slices"
 	"testing"
@@ -172,6 +173,15 @@ func TestACountyTextsAPersonWhomOnlyATownshipHasEntered(t *testing.T) {
 	if book := itemsAt[state.Contact](t, n, "/contacts"); len(book) != 3 {
 		t.Errorf("he has come back as another person: %+v", book)
 	}
+
+	gone := callAPI[state.Unit](t, top, http.MethodGet, "/units/70203", nil)
+	changeByAPI(t, top, http.MethodDelete, fmt.Sprint("/units/70203?revision=", gone.Revision), nil)
+	draft.Hazard = "11B01"
+	path = "/notices/" + callAPI[wire.NoticeInfo](t, top, http.MethodPost, "/warnings", draft).ID.String()
+	county.Until(time.Minute, "the township to count a person whom its county has deleted", func() bool {
+		rows, _ := countedAt(t, top, path, "张三")
+		return rows == 1
+	})
 }
 
 func TestACountyWithoutAnOperatorCountsTheTextsOfItsTownship(t *testing.T) {

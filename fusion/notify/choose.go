@@ -50,7 +50,9 @@ func residentsAndGuests(v *state.View) ([]resident, error) {
 	}
 	atCounty := make(map[fusion.Number]state.BookEntry, len(links))
 	for _, l := range links {
-		atCounty[v.CurrentNumber(l.Unit)] = l.Given
+		if l.Joins() {
+			atCounty[v.CurrentNumber(l.Unit)] = l.Given
+		}
 	}
 	var list []resident
 	own := state.DivisionOf(place.Code)

@@ -284,7 +284,11 @@ func (l *lister) twins(
 		case other.isCounty && !theirs.Stopped && l.mayGiveBack(v, n, r, there[id]):
 			x.leave = append(x.leave, r.Unit)
 		case !other.isCounty || p.isKnownToCounty():
-			twins = append(twins, state.Twin{Fingerprint: id, Facts: l.factsOf(n, p, r)})
+			facts := l.factsOf(n, p, r)
+			if r.Township == other.Site {
+				facts |= state.TwinCounted
+			}
+			twins = append(twins, state.Twin{Fingerprint: id, Facts: facts})
 			if f := newProof(r, there[id], Label(other.Name)); f.What != "" {
 				f.Notice, f.Unit, f.Means = n.ID, r.Unit, state.BySite
 				x.found = append(x.found, f)

@@ -46,7 +46,8 @@ func (l *lister) markCountedAbove(v *state.View, n state.Notice, rows []state.Re
 	for i, r := range rows {
 		p := l.resident(r.Unit)
 		isCounted := isCountedAbove(p, r, above)
-		if told.Version == 0 && p.countysName != "" && n.CameFrom(county) {
+		livesHere := p.countysName != "" && (p.countysDivision == "" || p.siteDivision.Contains(p.countysDivision))
+		if told.Version == 0 && livesHere && n.CameFrom(county) {
 			p.fix = state.Fix{} // the county doesn't go by it
 			_, cover := p.part(n.Warning.Warning, time.Now())
 			isCounted = r.Why == state.GotEarlier || (cover != warning.Outside && p.inAudienceOf(n))
@@ -60,8 +61,8 @@ func (l *lister) markCountedAbove(v *state.View, n state.Notice, rows []state.Re
 
 // isCountedAbove is false for somebody who is overdue for a duty that the county doesn't know. It must see that row.
 func isCountedAbove(p resident, r state.Recipient, above map[uint64]state.TwinFacts) bool {
-	facts, isTwin := above[p.fingerprint()]
-	return isTwin && p.isKnownToCounty() && (!r.Late() || facts.Has(state.TwinMustConfirm))
+	facts := above[p.fingerprint()]
+	return facts.Has(state.TwinCounted) && p.isKnownToCounty() && (!r.Late() || facts.Has(state.TwinMustConfirm))
 }
 
 // recount corrects a township's marks by its county's latest word.

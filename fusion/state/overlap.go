@@ -38,6 +38,7 @@ const (
 	TwinSent                              // an operator has taken that text
 	TwinReached
 	TwinConfirmed
+	TwinCounted // a county counts them among the people of that township
 )
 
 // Has reports whether all of some facts hold.

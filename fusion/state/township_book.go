@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"slices"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/command"
@@ -37,6 +38,12 @@ func (e BookEntry) Digest() uint64 {
 	return binary.BigEndian.Uint64(sum[:])
 }
 
+// Identity is the same for somebody whom both sites have entered.
+func (e BookEntry) Identity() uint64 {
+	sum := sha256.Sum256([]byte(e.Name + " " + cmp.Or(strings.Join(e.Contact.Mobiles, " "), string(e.Contact.Division))))
+	return binary.BigEndian.Uint64(sum[:])
+}
+
 // Limits of a township's part of the address book.
 const (
 	MaxTownshipPeople = 5000
@@ -47,6 +54,8 @@ const (
 type BookChange struct {
 	Site   fusion.Site `json:"site" cbor:"1,keyasint,omitempty"` // the other site; 0 in an op
 	People []BookEntry `json:"people" cbor:"2,keyasint"`
+	// Gone are entries that the county no longer has. The township keeps these people, as its own.
+	Gone []fusion.Number `json:"gone,omitempty" cbor:"3,keyasint,omitempty"`
 }
 
 // BookCorrection has a person's telephone numbers as a township has corrected them, for its county.
@@ -122,6 +131,9 @@ type BookLink struct {
 	Corrected [][]string `json:"-" cbor:"8,keyasint,omitempty"` // the latest BookCorrection.Now since Given came
 }
 
+// Joins is false once one of the two sites has deleted the person.
+func (l BookLink) Joins() bool { return l.Given.Name != "" }
+
 // Waits reports whether the link has a change that wasn't taken over yet.
 func (l BookLink) Waits() bool { return !l.Ended && l.Given.Digest() != l.Taken.Digest() }
 
@@ -146,10 +158,20 @@ func (v *View) ToldTo(township fusion.Site) (map[fusion.Number]bool, error) {
 	})
 }
 
-// BookOffers lists, at a township, the people whom it has offered its county; site is the county then. At the county
-// it lists a township's offers that wait. Their numbers are the township's.
-func (v *View) BookOffers(site fusion.Site) ([]BookEntry, error) {
-	return all[BookEntry](v, BookOffersKey(site))
+// BookOffers lists the people whom a township has offered this county, under the township's numbers.
+func (v *View) BookOffers(township fusion.Site) ([]BookEntry, error) {
+	return all[BookEntry](v, BookOffersKey(township))
+}
+
+// Offered is a person whom this township has offered its county. It outlasts their deletion, so it has no name.
+type Offered struct {
+	Unit     fusion.Number `cbor:"1,keyasint"`
+	Identity uint64        `cbor:"2,keyasint"` // at the time of the offer
+}
+
+// Offered lists those whose entry hasn't come back from the county yet.
+func (v *View) Offered(county fusion.Site) ([]Offered, error) {
+	return all[Offered](v, OfferedKey(county))
 }
 
 // BookGiven returns a number that changes whenever the county, or a township, has told something.
@@ -170,7 +192,10 @@ func BookToldKey(township fusion.Site, unit fusion.Number) kv.Key {
 func bookToldPrefix(township fusion.Site) kv.Key { return table.TownshipBook.Named("t").Site(township) }
 
 // BookOffersKey is followed by the township's number of a person, and has a BookEntry.
-func BookOffersKey(other fusion.Site) kv.Key { return table.TownshipBook.Named("o").Site(other) }
+func BookOffersKey(township fusion.Site) kv.Key { return table.TownshipBook.Named("o").Site(township) }
 
 // BookLinkOfKey has the key of the link to one of our people.
 func BookLinkOfKey(unit fusion.Number) kv.Key { return table.TownshipBook.Named("u").Number(unit) }
+
+// OfferedKey is followed by a person's number.
+func OfferedKey(county fusion.Site) kv.Key { return table.TownshipBook.Named("p").Site(county) }

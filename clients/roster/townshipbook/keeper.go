@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
+	"maps"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -97,7 +98,7 @@ func corrections(v *state.View) (list []state.BookCorrection, _ error) {
 	place, err1 := v.Place()
 	links, err2 := v.BookLinks(place.Parent)
 	for _, l := range links {
-		if l.Ended || l.Waits() {
+		if !l.Joins() || l.Waits() {
 			continue
 		}
 		own, err := v.Contact(v.CurrentNumber(l.Unit))
@@ -139,14 +140,19 @@ func untold(v *state.View) (changes []state.BookChange, _ error) {
 			if !township.Has(e.Contact.Division, e.Org) && !known[e.Contact.Unit] { // it must learn who has moved away
 				continue
 			}
+			delete(known, e.Contact.Unit)
 			if count++; count > state.MaxTownshipPeople {
-				break
+				continue
 			}
 			if told, err := v.IsTold(f, e); err != nil {
 				return nil, err
 			} else if !told && e.Check() == nil { // an old entry may break a newer rule
 				people = append(people, e)
 			}
+		}
+		// The gone entries come first, since a person with a new number is among both.
+		for gone := range slices.Chunk(slices.Sorted(maps.Keys(known)), state.MaxBookChange) {
+			changes = append(changes, state.BookChange{Site: f.Site, Gone: gone})
 		}
 		for some := range slices.Chunk(people, state.MaxBookChange) {
 			changes = append(changes, state.BookChange{Site: f.Site, People: some})

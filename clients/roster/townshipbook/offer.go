@@ -31,14 +31,14 @@ func unoffered(v *state.View) (people []state.BookEntry, _ error) {
 	}
 	place, err1 := v.Place()
 	links, err2 := v.BookLinks(place.Parent)
-	offers, err3 := v.BookOffers(place.Parent)
+	offers, err3 := v.Offered(place.Parent)
 	book, err4 := v.BookEntries()
 	isKnown := make(map[fusion.Number]bool)
 	for _, l := range links {
 		isKnown[v.CurrentNumber(l.Unit)] = true
 	}
-	for _, e := range offers {
-		isKnown[v.CurrentNumber(e.Contact.Unit)] = true
+	for _, x := range offers {
+		isKnown[v.CurrentNumber(x.Unit)] = true
 	}
 	for _, e := range book {
 		if c := e.Contact; !isKnown[c.Unit] && len(c.Mobiles) > 0 && e.Check() == nil {
@@ -77,15 +77,15 @@ func entering(v *state.View, site fusion.Site, emergencies emergency.Plan) (peop
 	if err := cmp.Or(err1, err2, err3); err != nil {
 		return nil, err
 	}
-	isEntered := make(map[string]bool, len(book))
+	isEntered := make(map[uint64]bool, len(book))
 	for _, e := range book {
-		isEntered[identity(e)] = true
+		isEntered[e.Identity()] = true
 	}
 	for _, e := range offers[:min(len(offers), state.MaxTownshipPeople-len(book))] {
 		changes := []change{{command.BookSettle, state.BookChange{Site: site,
 			People: []state.BookEntry{{Contact: state.Contact{Unit: e.Contact.Unit}}}}}}
-		if !isEntered[identity(e)] {
-			isEntered[identity(e)] = true
+		if !isEntered[e.Identity()] {
+			isEntered[e.Identity()] = true
 			c := state.Contact{Unit: free.NextForContact(), Mobiles: e.Contact.Mobiles, Duty: e.Contact.Duty,
 				Division: state.DivisionOf(p.Code)}
 			if c.Division.Contains(e.Contact.Division) { // a township adds nobody to another one

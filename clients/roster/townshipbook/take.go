@@ -6,7 +6,6 @@ import (
 	"errors"
 	"reflect"
 	"slices"
-	"strings"
 
 	"github.com/guantong-net/guantong/clients/roster"
 	"github.com/guantong-net/guantong/fusion"
@@ -52,7 +51,7 @@ func (t *taker) readLinks() error {
 		place, err1 := v.Place()
 		links, err2 := v.BookLinks(place.Parent)
 		for _, l := range links {
-			if l.Unit != 0 {
+			if l.Unit != 0 && l.Joins() { // somebody whose entry is gone may return under another one
 				t.units[l.Entry] = v.CurrentNumber(l.Unit)
 			}
 		}
@@ -61,14 +60,9 @@ func (t *taker) readLinks() error {
 	})
 }
 
-// identity is the same for somebody whom both sites have entered.
-func identity(e state.BookEntry) string {
-	return e.Name + " " + cmp.Or(strings.Join(e.Contact.Mobiles, " "), string(e.Contact.Division))
-}
-
 // addPeople links each new entry to the person whom the township has entered already, or else to a new one.
 func (t *taker) addPeople(ctx context.Context, emergencies emergency.Plan) error {
-	fresh := slices.DeleteFunc(slices.Clone(t.links), func(l state.BookLink) bool { return l.Unit != 0 || l.Ended })
+	fresh := slices.DeleteFunc(slices.Clone(t.links), func(l state.BookLink) bool { return l.Unit != 0 || !l.Waits() })
 	if len(fresh) == 0 {
 		return nil
 	}
@@ -76,35 +70,38 @@ func (t *taker) addPeople(ctx context.Context, emergencies emergency.Plan) error
 		return roster.NewFreeNumbers(v, emergencies, "unit")
 	})
 	book, err2 := state.Look(t.record, (*state.View).BookEntries)
-	offers, err3 := state.Look(t.record, func(v *state.View) ([]state.BookEntry, error) {
-		return v.BookOffers(fresh[0].County)
-	})
+	offers, err3 := state.Look(t.record, func(v *state.View) ([]state.Offered, error) { return v.Offered(fresh[0].County) })
 	if err := cmp.Or(err1, err2, err3); err != nil {
 		return err
 	}
-	isLinked, unlinked := make(map[fusion.Number]bool), make(map[string]fusion.Number)
+	isLinked, unlinked := make(map[fusion.Number]bool), make(map[uint64]fusion.Number)
 	for _, unit := range t.units {
 		isLinked[unit] = true
 	}
-	for _, e := range slices.Concat(book, offers) { // an offered person may have been changed since
+	for _, e := range book {
 		if c := e.Contact; !isLinked[c.Unit] && (len(c.Mobiles) > 0 || c.Division != "") { // a name alone proves nothing
-			unlinked[identity(e)] = e.Contact.Unit
+			unlinked[e.Identity()] = e.Contact.Unit
 		}
 	}
+	isOffered := make(map[fusion.Number]bool)
+	for _, x := range offers { // the person may have been changed or deleted since
+		unlinked[x.Identity], isOffered[x.Unit] = x.Unit, true
+	}
 	for i, l := range fresh {
-		if fresh[i].Unit = unlinked[identity(l.Given)]; fresh[i].Unit == 0 {
+		if fresh[i].Unit = unlinked[l.Given.Identity()]; fresh[i].Unit == 0 {
 			fresh[i].Unit = free.Next()
 		}
-		delete(unlinked, identity(l.Given))
+		delete(unlinked, l.Given.Identity())
 	}
 	return commitEach(ctx, t.record, fresh, func(_ *state.View, l state.BookLink) ([]change, error) {
 		if l.Unit == 0 {
 			return nil, errNoNumber
 		}
-		l.Taken = state.BookEntry{Name: l.Given.Name, Org: l.Given.Org}
-		if _, isOffered := slices.BinarySearchFunc(offers, l.Unit, byUnit); isOffered {
+		if isOffered[l.Unit] {
 			l.Taken = l.Given // it is our own entry
+			return []change{{command.BookTake, taking(l)}}, nil
 		}
+		l.Taken = state.BookEntry{Name: l.Given.Name, Org: l.Given.Org}
 		link := change{command.BookTake, taking(l)}
 		if _, isEntered := slices.BinarySearchFunc(book, l.Unit, byUnit); isEntered {
 			return []change{link}, nil

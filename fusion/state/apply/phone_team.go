@@ -157,14 +157,14 @@ func (c *Change) checkInvitedPeople(i state.PhoneInvitation) error {
 }
 
 // revokePhone ends a phone and leaves its owner, who may come back with another one. Only somebody who was never let
-// in goes with the phone.
+// in, or gives the phone up themselves, goes with it.
 func (c *Change) revokePhone(x state.IDKey) error {
 	p, err := c.phone(x.ID)
 	if err != nil {
 		return err
 	}
 	defer func() { c.Target = p.User }()
-	if !state.IsUpgraded(c) || p.Waits {
+	if !state.IsUpgraded(c) || p.Waits || c.Cmd.By == p.User {
 		return c.endPhone(p, c.Cmd.By)
 	}
 	if p.Revoked == 0 {

@@ -188,3 +188,15 @@ func TestInvitationsAreLimited(t *testing.T) {
 	i := state.PhoneInvitation{User: "zhang", Uses: 1, Ends: ends}
 	s.refused("too_many_invitations", command.PhoneInvite, state.PhoneInviting{Invitation: i, Code: secretHash(255)})
 }
+
+func TestAMemberWhoGivesTheirPhoneUpLeavesTheTeam(t *testing.T) {
+	s := sampleSite(t)
+	s.invite(1, state.PhoneInvitation{Groups: []fusion.Number{10100}, Team: "志愿者", Uses: 5})
+	phone := s.do(command.PhoneEnrol, enrolling(1, 1, "王芳"))
+	quit := s.command(command.PhoneRevoke, state.IDKey{ID: phone})
+	quit.By = "phone.500"
+	s.apply(quit)
+	if u := must[state.Unit](t)(s.view().Unit(10500)); !u.Revoked {
+		t.Errorf("orders still wait for %+v", u)
+	}
+}

@@ -105,7 +105,7 @@ func (c *Change) mergeLogins(from, into fusion.Number) error {
 		c.SaveUser(old, u)
 		for _, p := range state.PhonesOf(c, u.Name) {
 			if p.Team && !madeForTeam { // the person must outlast the phone
-				p.Team, p.Personal = false, true
+				p.Team, p.Personal, p.OwnerStays = false, true, false
 			}
 			if err := c.admitPhone(p, into); err != nil {
 				return err

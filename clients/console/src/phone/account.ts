@@ -101,6 +101,8 @@ export const useAccount = defineStore('account', () => {
     for (const key of [INVITATION_KEY, STEP_KEY]) localStorage.removeItem(key)
   }
 
+  /** Whether the site has lost the enrolment, as by a restore. Its unsent items then wait for the same person. */
+  const mayReturn = (): boolean => !!former.value && localStorage.getItem(ENDED_KEY) === 'phone_unknown'
   function keep(p: Phone): void {
     localStorage.setItem(PHONE_KEY, JSON.stringify(p))
     phone.value = p
@@ -116,6 +118,7 @@ export const useAccount = defineStore('account', () => {
     const fresh = await post<Phone>('/phones', { code, ...who, replaces }, request)
     const staysOwner = phone.value && (samePerson || fresh.user === phone.value.user)
     if (phone.value) { quit(staysOwner ? fresh.user : undefined); await nextTick() } // the last user's data goes first
+    else if (mayReturn() && former.value?.name === fresh.name) heir.value = fresh.user
     localStorage.setItem(NEW_PHONE_KEY, '')
     const formerly = earlier && [...earlier.formerly ?? [], earlier.unit]
     keep({ ...fresh, invited: code.slice(-CODE_SUFFIX_LENGTH), formerly, group: keptGroup || fresh.group })
@@ -178,6 +181,6 @@ export const useAccount = defineStore('account', () => {
   }
   return {
     phone, former, heir, invitation, fault, switching, entering, disabled, duty, unit,
-    open, invite, decline, leaveInvitation, enrol, fail, enter, quit,
+    open, invite, decline, leaveInvitation, enrol, fail, enter, quit, mayReturn,
   }
 })

@@ -29,6 +29,7 @@ export function wipeAfterOwner(): void {
     for (const item of all.filter((i) => !i.by || !owners.includes(i.by))) {
       const writer = item.by === last?.user || !item.by ? last : undefined
       if (account.heir && writer) { void outbox.handOver(item, account.heir); continue }
+      if (account.mayReturn() && item.task.kind !== 'alert') continue
       const recalled = all.some(({ task }) => task.kind === 'recall' && task.alert === item.id)
       if (!recalled) ended.salvage(item, writer)
       void outbox.discard(item.id)

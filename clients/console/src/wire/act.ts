@@ -33,7 +33,7 @@ export function perform(control: object, handler: () => unknown): Promise<void> 
   if (!work.length) return undefined
   return Promise.allSettled(work).then(async () => {
     running.delete(act)
-    if (act.unanswered.size) leftBy.set(control, act.unanswered)
+    leftBy.set(control, act.unanswered) // after any other act of the control, the same content is a new change
     await result // a failure still reaches Vue
   })
 }

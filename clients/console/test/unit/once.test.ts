@@ -70,10 +70,11 @@ describe('an act', () => {
     await write('甲', async () => new Response('{}'))
     await write('甲', lost)
     await write('乙', async () => new Response('{"error":{"fault":"bad_request"}}', { status: 400 }))
+    await write('甲', lost) // another act has come between
     await write('乙', lost)
     vi.setSystemTime(Date.now() + RETRY_WITHIN_MS)
     await write('乙', lost)
-    expect(keys.map((key) => keys.indexOf(key))).toEqual([0, 0, 0, 3, 4, 5, 6])
+    expect(keys.map((key) => keys.indexOf(key))).toEqual([0, 0, 0, 3, 4, 5, 6, 7])
   })
 
   it('waits for a change that its handler doesn\'t return, and holds up no other row', () => {

@@ -19,6 +19,7 @@ const text = (words: string): Task =>
 const json = (body: unknown, status = 200) => Promise.resolve(new Response(JSON.stringify(body), { status }))
 let calls: { secret: string; key: boolean; text?: string }[]
 let hearsCalls: boolean
+let refusal: string
 let disk = memory()
 const notes = new Map<string, unknown>()
 
@@ -34,6 +35,7 @@ function openPage() {
 beforeEach(() => {
   vi.useFakeTimers()
   ;[calls, hearsCalls, disk] = [[], true, memory()]
+  refusal = 'phone_revoked'
   notes.clear()
   localStorage.clear()
   localStorage.setItem('guantong.phone', JSON.stringify(wang))
@@ -41,7 +43,7 @@ beforeEach(() => {
   vi.spyOn(note, 'write').mockImplementation((name, value) => { notes.set(name, value); return Promise.resolve() })
   vi.stubGlobal('fetch', (url: string, init: { body: string }) => {
     if (url.endsWith('/phones')) return json(li)
-    if (!url.endsWith('/phones/alert')) return json({ error: { fault: 'not_allowed', reason: 'phone_revoked' } }, 403)
+    if (!url.endsWith('/phones/alert')) return json({ error: { fault: 'not_allowed', reason: refusal } }, 403)
     if (!hearsCalls) return json({ error: { fault: 'busy', reason: 'busy' } }, 503)
     calls.push(JSON.parse(init.body) as typeof calls[0])
     return json({ raised: calls.at(-1)!.key })
@@ -91,6 +93,21 @@ it('keeps the unsent items of a person who enrols anew', async () => {
   await account.enrol({ name: '李强' }, true)
   await vi.advanceTimersByTimeAsync(100)
   expect([(await disk.all()).map((i) => i.by), calls]).toEqual([[li.user], []])
+})
+
+it.each([['李强', [li.user]], ['王芳', []]])('after a restore, gives what %s wrote only to the same person', async (name, kept) => {
+  localStorage.setItem('guantong.phone', JSON.stringify({ ...wang, name }))
+  refusal = 'phone_unknown'
+  const { account, outbox } = openPage()
+  await outbox.write(text('水位上涨'))
+  await account.enter()
+  await vi.advanceTimersByTimeAsync(100)
+  const hide = show(EnrolView)
+  expect([outbox.kept.length, document.body.textContent.includes('水位')]).toEqual([1, false])
+  hide()
+  await account.enrol({ name: '李强' })
+  await vi.advanceTimersByTimeAsync(100)
+  expect((await disk.all()).map((i) => i.by)).toEqual(kept)
 })
 
 it('names a sender as they were called at the time', () => {

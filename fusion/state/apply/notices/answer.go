@@ -156,7 +156,7 @@ func answerKey(id fusion.ID, s fusion.Site, unit fusion.Number) kv.Key {
 }
 
 func (l *recipientList) indexAnswers(old, r state.Recipient) {
-	isMerged := r.Why == state.MergedAway && !r.HasLeft()
+	isMerged := r.Why == state.MergedAway && (!r.HasLeft() || !state.IsUpgraded(l.change))
 	if r.Answers != old.Answers || (isMerged && old.Why != state.MergedAway) {
 		l.change.Save(answerKey(l.notice.ID, r.Site, r.Unit),
 			state.AnswerRow{Division: r.Division, Answers: r.Answers, Merged: isMerged})

@@ -133,6 +133,9 @@ func sendRecipients(c *apply.Change, n state.Notice, u state.Uplink, last uint64
 			if r.CountedAt == u.Site {
 				r.Why, r.Sent.Means, r.Unreachable = state.MergedAway, state.BySite, "" // as one that has left
 			}
+			if r.HasLeft() && r.Answers != (state.Answers{}) && apply.MayRun04(c, u.Site) { // it would drop the answers
+				r.Why = state.InArea
+			}
 			if precedenceOfRow(r) == level {
 				x.Recipients = append(x.Recipients, forSitesAbove(r))
 			}

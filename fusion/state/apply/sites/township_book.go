@@ -43,7 +43,7 @@ func TownshipBookSubject() apply.Subject {
 }
 
 func checkBookChange(x state.BookChange) error {
-	if len(x.People) > state.MaxBookChange {
+	if max(len(x.People), len(x.Gone)) > state.MaxBookChange {
 		return refuse.Bad("too_many_people", "at most %d people at once", state.MaxBookChange)
 	}
 	for _, e := range x.People {
@@ -65,20 +65,23 @@ func tellBook(c *apply.Change, x state.BookChange) error {
 	for _, e := range x.People {
 		c.Save(state.BookToldKey(f.Site, e.Contact.Unit), f.Mark(e))
 	}
+	for _, entry := range x.Gone {
+		c.Delete(state.BookToldKey(f.Site, entry))
+	}
 	o := op.Op{ID: c.OwnOpID(bookRef, f.Site), Type: op.BookChanged, Precedence: uint8(fusion.Routine)}
-	sendPeople(c, o, x.People, f.Site)
+	sendPeople(c, o, x, f.Site)
 	return nil
 }
 
-func sendPeople(c *apply.Change, o op.Op, people []state.BookEntry, to fusion.Site) {
+func sendPeople(c *apply.Change, o op.Op, x state.BookChange, to fusion.Site) {
 	letter := ledger.Letter{Op: o, About: bookRef + " " + o.ID.String(), Stays: true, FastOnly: true}
-	c.Send(letter, state.BookChange{People: people}, []fusion.Site{to})
+	c.Send(letter, state.BookChange{People: x.People, Gone: x.Gone}, []fusion.Site{to})
 }
 
 // bookAgain has all entries told anew to a township that was restored, or all offers to a county.
 func bookAgain(c *apply.Change, dest fusion.Site, _ string) {
 	if dest == c.Place().Parent {
-		c.Delete(kv.Keys(c, state.BookOffersKey(dest), kv.NoLimit)...)
+		c.Delete(kv.Keys(c, state.OfferedKey(dest), kv.NoLimit)...)
 	}
 	if k := state.BookFollowersKey().Site(dest); kv.Has(c, k) {
 		c.Save(k, state.BookFollower{Site: dest, Round: c.Cmd.HLC})
@@ -113,6 +116,12 @@ func giveBook(c *apply.Change, x state.BookChange, version uint64) error {
 			c.Save(k, l)
 		}
 	}
+	for _, entry := range x.Gone {
+		k := state.BookLinksKey(x.Site).Number(entry)
+		if l, _ := kv.Get[state.BookLink](c, k); !l.Ended && version >= l.Version {
+			c.Save(k, state.BookLink{County: x.Site, Entry: entry, Unit: l.Unit, Version: version})
+		}
+	}
 	c.Save(state.BookGivenKey(), c.Cmd.HLC)
 	return nil
 }
@@ -127,17 +136,22 @@ func linkEntry(c *apply.Change, x state.BookLink) error {
 	l.Unit, l.Taken = x.Unit, x.Taken
 	c.Save(k, l)
 	c.Save(state.BookLinkOfKey(l.Unit), []byte(k))
-	c.Delete(state.BookOffersKey(x.County).Number(l.Unit))
+	c.Delete(state.OfferedKey(x.County).Number(l.Unit))
+	if !kv.Has(c, table.Unit.Of(l.Unit)) { // an offered person was deleted meanwhile
+		endLink(c, l.Unit)
+	}
 	return nil
 }
 
 func sendOffer(c *apply.Change, x state.BookChange) error {
-	county := c.Place().Parent
-	if err := saveOffers(c, x, county); err != nil {
+	if err := checkBookChange(x); err != nil {
 		return err
 	}
-	sendPeople(c, op.Op{ID: c.OwnOpID(bookRef, county), Type: op.BookOffered, Precedence: uint8(fusion.Priority)},
-		x.People, county)
+	county := c.Place().Parent
+	for _, e := range x.People {
+		c.Save(state.OfferedKey(county).Number(e.Contact.Unit), state.Offered{Unit: e.Contact.Unit, Identity: e.Identity()})
+	}
+	sendPeople(c, op.Op{ID: c.OwnOpID(bookRef, county), Type: op.BookOffered, Precedence: uint8(fusion.Priority)}, x, county)
 	return nil
 }
 
@@ -146,20 +160,16 @@ func takeOffer(c *apply.Change, x state.BookChange, o *op.Op, _ uint64) error {
 	if !kv.Has(c, state.BookFollowersKey().Site(o.Origin)) || c.PeerOf(o.Origin).Parent != c.Self().Number {
 		return fusion.E(fusion.NotAllowed, "not_below", "site %d is no township that a join code has founded", o.Origin)
 	}
-	c.Save(state.BookGivenKey(), c.Cmd.HLC)
-	return saveOffers(c, x, o.Origin)
-}
-
-func saveOffers(c *apply.Change, x state.BookChange, other fusion.Site) error {
 	if err := checkBookChange(x); err != nil {
 		return err
 	}
-	if len(kv.Keys(c, state.BookOffersKey(other), state.MaxTownshipPeople))+len(x.People) > state.MaxTownshipPeople {
+	if len(kv.Keys(c, state.BookOffersKey(o.Origin), state.MaxTownshipPeople))+len(x.People) > state.MaxTownshipPeople {
 		return refuse.Bad("too_many_people", "at most %d people of a township can wait", state.MaxTownshipPeople)
 	}
 	for _, e := range x.People {
-		c.Save(state.BookOffersKey(other).Number(e.Contact.Unit), e)
+		c.Save(state.BookOffersKey(o.Origin).Number(e.Contact.Unit), e)
 	}
+	c.Save(state.BookGivenKey(), c.Cmd.HLC)
 	return nil
 }
 
@@ -211,9 +221,6 @@ func takeCorrection(c *apply.Change, x state.BookCorrection, o *op.Op, _ uint64)
 // endLink keeps nothing of a person, but that the county's entry mustn't bring them back.
 func endLink(c *apply.Change, unit fusion.Number) {
 	for _, same := range state.SamePerson(c, unit) {
-		if k := state.BookOffersKey(c.Place().Parent).Number(same); kv.Has(c, k) {
-			c.Delete(k)
-		}
 		if k, linked := kv.Get[[]byte](c, state.BookLinkOfKey(same)); linked {
 			l, _ := kv.Get[state.BookLink](c, kv.Key(k))
 			c.Save(kv.Key(k), state.BookLink{County: l.County, Entry: l.Entry, Ended: true})
