@@ -80,7 +80,7 @@ func joinTownship(t *testing.T, county *realSite, top *siteNode) (*realSite, *si
 
 func TestAPersonInBothAddressBooksIsWarnedOnceAndConfirmsOnce(t *testing.T) {
 	t.Parallel()
-	const wang, zhang = "13900000002", "13900000003" // 王五 gets an account at the township
+	const countysOwn, wang, zhang = "13900000001", "13900000002", "13900000003" // 王五 gets an account at the township
 	county, top := newCounty(t, "")
 	town, n := joinTownship(t, county, top)
 	byCounty := addSMSOperator(t, top)
@@ -92,7 +92,7 @@ func TestAPersonInBothAddressBooksIsWarnedOnceAndConfirmsOnce(t *testing.T) {
 	draft := notify.WarningDraft{Hazard: "11B03", Colour: warning.Red}
 	path := "/notices/" + callAPI[wire.NoticeInfo](t, top, http.MethodPost, "/warnings", draft).ID.String()
 	county.Until(time.Minute, "both sites to know of each other's list", func() bool {
-		return twinsAt(t, top, path) == 1 && overlapAt(t, n, path).Above == 1 && len(byCounty()) == 2
+		return twinsAt(t, top, path) == 1 && overlapAt(t, n, path).Above == 1 && len(byCounty()) == 3
 	})
 	if below := overlapAt(t, top, path).Below; !slices.Equal(below, []state.SiteCount{{Site: 8, People: 1}}) {
 		t.Errorf("the county warns for its townships: %+v", below)
@@ -133,7 +133,7 @@ func TestAPersonInBothAddressBooksIsWarnedOnceAndConfirmsOnce(t *testing.T) {
 			return listedAtTown() == nil && twinsAt(t, top, path) == 1 && overlapAt(t, n, path).Above == 1
 		})
 	}
-	if !slices.Equal(byCounty(), []string{wang, zhang}) || len(byTown()) > 0 {
+	if !slices.Equal(byCounty(), []string{countysOwn, wang, zhang}) || len(byTown()) > 0 {
 		t.Errorf("the county has texted %q, and the township %q", byCounty(), byTown())
 	}
 
