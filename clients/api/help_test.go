@@ -56,6 +56,28 @@ func TestAPhoneThatHasLostItsLogInCallsForHelpAndGetsNothingBack(t *testing.T) {
 	wantReason(t, err, "phone_revoked")
 }
 
+func TestARevokedPhonesTextsJoinItsCallForHelp(t *testing.T) {
+	h := phoneSite(t, apitest.Options{})
+	_, p := enrolPhone(t, h, invite(t, login(t, h, "dave"), wire.PhoneInvitationRequest{User: "alice"}).Code, "")
+	h.Do(command.PhoneRevoke, state.IDKey{ID: p.ID})
+	write := func(text string, heard bool) {
+		t.Helper()
+		reply := callOfEndedPhone(t, h, wire.PhoneAlert{ID: p.ID, Secret: p.Secret, Text: text})
+		got := h.Help.Raised()
+		isShown := len(got) > 0 && strings.Contains(got[len(got)-1].Text, text+"（该设备已不能登录，收不到回复")
+		if reply != fmt.Sprintf(`200 {"raised":%t}`, heard) || isShown != heard {
+			t.Errorf("%q: %s, %+v", text, reply, got)
+		}
+	}
+	write("晚上回家吃饭\n带两斤米", false)
+	write("我在家里\n救命，我被困在屋顶\n东巷七号，有两个小孩", true)
+
+	sos := must[state.Alert](t)(login(t, h, "alice").Raise(t.Context(), sdk.NewID(), wire.AlertRequest{}))
+	write("桥西头第三根柱子", true)
+	must[state.Alert](t)(login(t, h, "dora").ClearSeenAlert(t.Context(), sos, "已救出"))
+	write("明天见", false)
+}
+
 func TestAPhoneCallsForHelpAfterItsUserHasChangedTheirOwnPassword(t *testing.T) {
 	h := phoneSite(t, apitest.Options{})
 	_, p := enrolPhone(t, h, invite(t, login(t, h, "dave"), wire.PhoneInvitationRequest{User: "alice"}).Code, "")

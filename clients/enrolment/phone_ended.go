@@ -5,6 +5,8 @@ import (
 	"crypto/sha256"
 	"crypto/subtle"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/wire"
@@ -13,6 +15,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/help"
 	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/matter"
 )
 
 // CallOf returns the call of a phone that was once enrolled here. It may be revoked by now, its user disabled, or its
@@ -29,6 +33,8 @@ func (e *Enrolments) CallOf(by *dispatch.Actor, request fusion.ID, q wire.PhoneA
 	if unit, known := state.Find(e.Record, (*state.View).Unit, p.Unit); known {
 		c.Unit, name = unit.Number, unit.Label()
 	}
+	// The phone sends the texts of one stretch of time together, a line each.
+	c.Belongs = q.Text != "" && (slices.ContainsFunc(strings.Split(q.Text, "\n"), help.MayBe) || e.isCalling(c))
 	c.Claims = "手机 " + name // "phone"
 	if q.Lat != nil && q.Lon != nil && !input.NoFix(*q.Lat, *q.Lon) {
 		c.Lat, c.Lon = q.Lat, q.Lon
@@ -37,6 +43,18 @@ func (e *Enrolments) CallOf(by *dispatch.Actor, request fusion.ID, q wire.PhoneA
 		c.Note = fmt.Sprintf("%d 分钟前发出。%s", minutes, c.Note) // "sent … minutes ago"
 	}
 	return c, nil
+}
+
+// isCalling reports whether a phone, or its person by any other way, has an open call for help.
+func (e *Enrolments) isCalling(c help.Call) bool {
+	isOfPhone := func(a state.Alert) bool { return a.Device == c.Device }
+	calling, err := state.Look(e.Record, func(v *state.View) (bool, error) {
+		return kv.Ask(v.Reader(), func(r kv.Source) bool {
+			m, open := matter.OpenAbout(r, matter.AboutPerson(c.Unit, "", matter.AlertObject, c.ID, ""))
+			return (open && m.Kind.RisksLife()) || slices.ContainsFunc(state.OpenAlerts(r), isOfPhone)
+		})
+	})
+	return calling || err != nil // the phone deletes the text, so in doubt a human reads it
 }
 
 // wasEnrolled checks a secret by the record, and else by making it anew: the record may have forgotten the phone.

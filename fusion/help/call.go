@@ -32,10 +32,12 @@ type Call struct {
 	Text     string
 	Note     string   // tells the dispatcher why the call comes this way
 	Lat, Lon *float64 // WGS 84 degrees
+	// Belongs says that the text goes with a call for help, as an address does. It needs no words of distress.
+	Belongs bool
 }
 
 // MayBeForHelp is the rule.
-func (c Call) MayBeForHelp() bool { return c.Key || MayBe(c.Text) }
+func (c Call) MayBeForHelp() bool { return c.Key || c.Belongs || MayBe(c.Text) }
 
 // Alert returns the call's alert. It has no group, since the text may be private and its sender may be a stranger.
 func (c Call) Alert() state.Alert {

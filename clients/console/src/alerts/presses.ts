@@ -14,3 +14,6 @@ export const fromPhone = (a: Alert): boolean => !!a.device?.startsWith('phone ')
 
 /** Whether the alert was raised at a field terminal of this site. Other sites' alerts don't name their device. */
 export const fromTerminal = (a: Alert): boolean => a.device === 'terminal'
+
+/** Whether the alert is from a device that has lost its log-in, and so gets no answer. */
+export const fromEndedDevice = (a: Alert): boolean => !!a.device?.startsWith('ended ')

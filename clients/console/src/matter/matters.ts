@@ -1,6 +1,7 @@
 import { h, watch } from 'vue'
 import AlertFacts from '../alerts/AlertFacts.vue'
 import { historyOf, takenWords } from '../alerts/history'
+import { fromEndedDevice } from '../alerts/presses'
 import { useReach } from '../alerts/reach'
 import { cutWords, isPhoneOffline } from '../alerts/row'
 import { useAlerts } from '../alerts/store'
@@ -104,6 +105,7 @@ export function useMatterRows(): Source {
       marks: some(
         fresh.length && { text: t('matter.new_n', { n: fresh.length }), testid: 'matter-new' },
         x.safe && { text: t('matter.safe_mark'), testid: 'matter-safe' },
+        x.alerts.some(fromEndedDevice) && { text: t('matter.no_replies'), testid: 'sender-no-replies' },
         unit && record.isGone(unit)
           ? { text: t('presence.revoked') }
           : alert && isPhoneOffline(alert) && { text: t('presence.offline'), testid: 'sender-offline' },

@@ -1,4 +1,5 @@
 import { takenWords } from '../alerts/history'
+import { firstPress } from '../alerts/presses'
 import { titleOfAlert } from '../alerts/row'
 import { ofZone } from '../alerts/zone'
 import { i18n } from '../i18n'
@@ -58,8 +59,10 @@ export function causeOf(x: OpenMatter): string {
   const [alert, report, said] = [alertOf(x), reportOf(x), saidIn(x)]
   if (x.lead.kind === 'call_off') return t('matter.lacking', { sites: x.lead.who ?? '' })
   if (report) return said.length ? '' : dotted(...figuresOf(x), report.who)
-  const text = alert ? alert.text : x.parts.find((p) => p.object === 'alert')?.words
-  const lines = (text?.split('\n') ?? []).filter((line) => !said.some((p) => p.words === line))
+  // Each device of a person has its own alert, and any of them may have the address.
+  const alerts = x.alerts.filter((a) => a === alert || !a.carries).sort((a, b) => firstPress(a) - firstPress(b))
+  const texts = alert ? alerts.map((a) => a.text) : [x.parts.find((p) => p.object === 'alert')?.words]
+  const lines = some(...texts).flatMap((text) => text.split('\n')).filter((line) => !said.some((p) => p.words === line))
   return inReadersLanguage({ text: (alert && ofZone(alert) ? lines.reverse() : lines).join('\n') })
 }
 

@@ -25,5 +25,6 @@ export const notes: Twins = [
     '(This person’s earlier drawings or requests are marked as exercise, and end with it. Verify whether they are real.)'],
   ['（求救后已移动，位置取自最后一次定位）', '(Has moved since the SOS. The location is the last fix.) '],
   ['（位置取自最后一次定位）', '(The location is the last fix.) '],
+  ['该设备已不能登录，收不到回复，请电话联系', 'This device can’t log in, and gets no replies. Please telephone.'],
   ['请用电话或续报回复，不要回复本消息。', ' Answer by telephone or a follow-up report, not to this message.'],
 ]

@@ -12,6 +12,10 @@ import { useOutbox } from './outbox/store'
 
 const RETRY_MS = 1000
 const STORAGE_KEY = 'guantong.last_calls'
+/** Texts that are written no further apart than this may be about the same thing. */
+const STRETCH_GAP_MS = 10 * 60_000
+/** The site cuts a longer call. */
+const MAX_OCTETS = 1500
 
 /** A call for help (`key`), or a text in which the site may find one. It carries the secret of its writer's phone. */
 interface Call {
@@ -24,6 +28,23 @@ function callOf({ id, secret, name }: Phone, item: Item): Call | undefined {
     || (task.kind === 'answer' && !!task.said.help)
   const { text, lat, lon } = (task.kind === 'report' ? task.form : task) as Pick<Call, 'text' | 'lat' | 'lon'>
   return key || text ? { request: item.id, at: item.at, id, secret, name, key, text, lat, lon } : undefined
+}
+
+const textOf = (calls: Call[]): string => calls.flatMap((c) => c.text || []).join('\n')
+
+/**
+ * Groups calls into stretches, in the order of writing. The site judges a stretch as a whole, so an address arrives
+ * with the plea before or after it.
+ */
+function stretchesOf(calls: Call[]): Call[][] {
+  const stretches: Call[][] = []
+  for (const call of [...calls].sort((a, b) => a.at - b.at)) {
+    const last = stretches.at(-1) ?? []
+    const follows = last.at(-1)?.id === call.id && call.at - last.at(-1)!.at <= STRETCH_GAP_MS
+    if (follows && new TextEncoder().encode(textOf([...last, call])).length <= MAX_OCTETS) last.push(call)
+    else stretches.push([call])
+  }
+  return stretches
 }
 
 /** Calls for help while the site refuses this phone's log-in. Nothing comes back but the word that it has arrived. */
@@ -41,44 +62,53 @@ export const useEnded = defineStore('ended', () => {
   watch(left, () => {
     try { localStorage.setItem(STORAGE_KEY, JSON.stringify(left)) } catch { /* a full phone still sends them */ }
   }, { flush: 'sync' })
-  /** The items of a disabled user that the site has read. They stay, since the user may be let in again. */
-  const offered = new Set<ID>()
+  /** What the site has read; false: it saw no call for help. A disabled user's items stay, as the user may return. */
+  const offered = new Map<ID, boolean>()
   const retry = new Again(() => void send())
   let busy = false
 
   /** Takes what may be a call for help out of an item that is about to be deleted. */
   function salvage(item: Item, writer: Phone | undefined): void {
     const call = item.state === 'waiting' && writer ? callOf(writer, item) : undefined
-    if (call && !left.calls.some((c) => c.request === call.request)) left.calls.push(call)
+    if (call && !offered.has(item.id) && !left.calls.some((c) => c.request === item.id)) left.calls.push(call)
     if (item.task.kind !== 'alert') left.deleted += Number(outbox.written.some((i) => i.id === item.id))
     else if (!call && item.state !== 'held') left.refusedAt = Date.now()
   }
-  function next(): Call | undefined {
+  function next(): Call[] | undefined {
     const disabled = account.disabled && account.phone
-    const unread = outbox.waiting.filter((i) => !offered.has(i.id))
-    const calls = [...left.calls, ...(disabled ? unread.flatMap((i) => callOf(disabled, i) ?? []) : [])]
-    return calls.find((c) => c.key) ?? calls[0]
+    const waiting = disabled ? outbox.waiting.flatMap((i) => callOf(disabled, i) ?? []) : []
+    // A text that the site has passed over goes once more with the next, which may be a plea.
+    const calls = [...left.calls, ...waiting].filter((c) => !offered.get(c.request))
+    const due = stretchesOf(calls).filter((stretch) => stretch.some((c) => !offered.has(c.request)))
+    return due.find((stretch) => stretch.some((c) => c.key)) ?? due.at(0)
   }
-  async function offer({ request, at, ...call }: Call): Promise<void> {
-    const isNextOwners = !!account.phone && account.phone.id !== call.id // the phone's place is no longer the caller's
-    const { lat, lon } = call.lat !== undefined || isNextOwners ? call : await locate()
-    const body = { ...call, lat, lon, age_ms: Math.max(0, Date.now() - at) }
-    const isPress = outbox.waiting.some((i) => i.id === request && i.task.kind === 'alert')
+  async function offer(stretch: Call[]): Promise<void> {
+    // The last ID names the request, so a stretch that has grown isn't taken for a repetition.
+    const { request, at, id, secret, name } = stretch.at(-1)!
+    const isNextOwners = !!account.phone && account.phone.id !== id // the phone's place is no longer the caller's
+    const placed = stretch.filter((c) => c.lat !== undefined).at(-1)
+    const { lat, lon } = placed ?? (isNextOwners ? stretch[0] : await locate())
+    const [key, text] = [stretch.some((c) => c.key), textOf(stretch) || undefined]
+    const body = { id, secret, name, key, text, lat, lon, age_ms: Math.max(0, Date.now() - at) }
+    const ids = stretch.map((c) => c.request)
+    const presses = outbox.waiting.filter((i) => ids.includes(i.id) && i.task.kind === 'alert')
+    let isSettled = true
     try {
-      if ((await post<{ raised: boolean }>('/phones/alert', body, request)).raised) raisedAt.value = Date.now()
-      if (isPress) await outbox.forget(request)
+      isSettled = (await post<{ raised: boolean }>('/phones/alert', body, request)).raised
+      if (isSettled) raisedAt.value = Date.now()
+      for (const press of presses) await outbox.forget(press.id)
     } catch (err) {
       if (!refusedForGood(err)) throw err
-      if (isPress) await outbox.refuseAlerts(err.reason); else if (call.key) left.refusedAt = Date.now()
+      if (presses.length) await outbox.refuseAlerts(err.reason); else if (key) left.refusedAt = Date.now()
     }
-    offered.add(request)
-    left.calls = left.calls.filter((c) => c.request !== request)
+    for (const each of ids) offered.set(each, isSettled)
+    left.calls = left.calls.filter((c) => !ids.includes(c.request))
   }
   async function send(): Promise<void> {
     if (busy) return
     busy = true
     try {
-      for (let call; (call = next());) await offer(call)
+      for (let stretch; (stretch = next());) await offer(stretch)
       retry.done()
     } catch { retry.after(RETRY_MS) } finally { busy = false }
   }

@@ -87,6 +87,17 @@ it('sends a last call for help in its writer’s name, also after a reload and a
   expect(outbox.kept).toEqual([])
 })
 
+it('sends what was written around a plea with it and in order, and an older text apart', async () => {
+  const { account, outbox } = openPage()
+  await outbox.write(text('东巷七号'), undefined, 'a', 1000)
+  await outbox.write(text('救命'), undefined, 'b', 2000)
+  await outbox.write(text('我在家里'), undefined, 'c', 60_000)
+  await outbox.write(text('私信'), undefined, 'd', 3600_000)
+  await account.enter()
+  await vi.advanceTimersByTimeAsync(60_000)
+  expect(calls.map((c) => c.text)).toEqual(['私信', '我在家里\n救命\n东巷七号'])
+})
+
 it('keeps the unsent items of a person who enrols anew', async () => {
   const { account, outbox } = openPage()
   await outbox.write(text('水位上涨'))

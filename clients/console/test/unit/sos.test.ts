@@ -89,7 +89,7 @@ it('calls for help from a revoked phone, by its key and by a text, until the sit
   await account.enter()
   const hide = show(EnrolView)
   await vi.advanceTimersByTimeAsync(5000)
-  expect(calls.map((c) => [c.secret, c.key, c.text])).toEqual([['s', true, undefined], ['s', true, undefined], ['s', false, '老人被困']])
+  expect(calls.map((c) => [c.secret, c.key, c.text])).toEqual([['s', true, '老人被困'], ['s', true, '老人被困']])
   expect(at('sos-refused').textContent).toMatch(/送到服务器.*收不到回复.*110/s)
   expect([account.phone, outbox.items.length, at('emergency').tagName]).toEqual([undefined, 0, 'BUTTON'])
   hide()
