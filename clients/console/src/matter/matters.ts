@@ -21,7 +21,7 @@ import { earlyID } from './early'
 import { isGathered, useOpenMatters, type OpenMatter } from './open'
 import PartList from './PartList.vue'
 import {
-  alertOf, causeOf, gistOf, handlingOf, needOf, reportOf, resultWords, saidIn, senderOf, titleOf, wordsOf,
+  alertOf, causeOf, gistOf, handlingOf, needOf, reportOf, resultWords, saidIn, sendersOf, titleOf, wordsOf,
 } from './words'
 
 const { t } = i18n.global
@@ -62,7 +62,7 @@ const common = ({ id, lead, parts }: OpenMatter) => ({
 function gatheredRow(x: OpenMatter): Matter {
   const said = saidIn(x)
   const [texts, calls] = [said.filter((p) => p.object === 'message'), said.filter((p) => p.object === 'call')]
-  const senders = [...new Set([...said].reverse().map(senderOf))]
+  const senders = sendersOf(said)
   const carrier = x.alerts.find((a) => a.state === 'raised')
   const [next, ...actions] = some<Action>(
     carrier && { label: t('queue.take'), testid: `alert-${carrier.id}-ack`, run: () => useAlerts().ack(carrier) },

@@ -9,6 +9,7 @@ import { inReadersLanguage } from '../messages/own'
 import { textOf } from '../messages/text'
 import { dotted, kindName, some } from '../queue/matter'
 import { callerName } from '../radios/owners'
+import { pastName } from '../record/label'
 import { useRecord } from '../record/store'
 import { figuresOf } from '../reports/figures'
 import type { Alert, MatterHandling, MatterResult, QueuePart } from '../wire/types'
@@ -20,7 +21,16 @@ const { t } = i18n.global
 export function senderOf(p: QueuePart): string {
   const m = messageOf(p)
   const who = p.object === 'call' && p.who ? callerName(p.who) : p.who
-  return m ? useOutside().senderOf(m) : who || p.number || t('queue.stranger')
+  const former = p.object === 'message' && !p.outside && pastName(useRecord().pastNames.get(p.unit ?? 0), p.since)
+  return m ? useOutside().senderOf(m) : former || who || p.number || t('queue.stranger')
+}
+
+/** Names each sender of some parts once, the latest first. A renamed person has the name of their latest part. */
+export function sendersOf(said: QueuePart[]): string[] {
+  const isSame = (p: QueuePart, q: QueuePart) =>
+    p === q || (!!p.unit && p.unit === q.unit && p.matter === q.matter && p.number === q.number)
+  const latestFirst = [...said].reverse()
+  return [...new Set(latestFirst.filter((p) => latestFirst.find((q) => isSame(p, q)) === p).map(senderOf))]
 }
 
 export function wordsOf(p: QueuePart): string {

@@ -59,8 +59,8 @@ export const useOutside = defineStore('outside', () => {
     return !amOnItsList
   }
 
-  function senderOf({ outside, from }: Message): string {
-    if (!outside) return nameWithSite(from)
+  function senderOf({ outside, from, at }: Message): string {
+    if (!outside) return nameWithSite(from, record.nameAt(from, at))
     const name = outside.name || t('queue.stranger')
     return (outside.texts ?? 1) > 1 ? t('warnings.outside.gathered', { name, n: outside.texts }) : name
   }

@@ -98,6 +98,17 @@ it('adds the words of a revoked phone to its person’s open SOS, and says that 
   expect(at('matter').textContent).toMatch(/收不到回复.*未鉴权.*被困在桥下.*第三根柱子/s)
 })
 
+it('names a renamed person once in a row, and each text as of its time', async () => {
+  useRecord().units.set(10002, { number: 10002, name: '马接班', kind: 'person', revision: 1 })
+  useRecord().pastNames.set(10002, { unit: 10002, names: [{ name: '林志愿', until: 3 }] })
+  write('old', { at: 2, text: '早' })
+  write('new', { at: 4, text: '晚' })
+  const text = { kind: 'text', object: 'message', unit: 10002, who: '马接班', unread: true } as const
+  await serve([{ ...text, key: 'unloaded' }, { ...text, key: 'old' }, { ...text, key: 'new' }], { state: undefined })
+  expect(at('text-list').textContent.match(/林志愿|马接班/g)).toEqual(['林志愿', '林志愿', '马接班'])
+  expect(useMatterRows().rows()[0].gist).toMatch(/^马接班：/)
+})
+
 it('takes the whole matter with the talk button of its SOS', async () => {
   useRecord().groups.set(10100, { number: 10100 } as Group)
   raise({ state: 'raised', acked_by: undefined, group: 10100 })
