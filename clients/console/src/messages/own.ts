@@ -2,7 +2,7 @@ import { useSettings } from '../ui/settings'
 import { clock, day } from '../ui/time'
 import type { ID, RollCall } from '../wire/types'
 import type { Twins } from './own_texts'
-import { calledOff, marks, notes } from './own_texts'
+import { calledOff, marks, notes, phoneWords } from './own_texts'
 
 /** A text with the fields that say which of its words are ours. */
 export interface Worded { text: string; calls_off?: ID }
@@ -37,7 +37,7 @@ function callOffText(text: string, order?: RollCall): string {
 /** A text with our own words in the reader's language. Whatever somebody has typed stays. */
 export function inReadersLanguage({ text, calls_off }: Worded, orders?: Orders): string {
   if (!readsEnglish()) return text
-  return withTwins(calls_off ? callOffText(text, orders?.get(calls_off)) : text, notes)
+  return withTwins(calls_off ? callOffText(text, orders?.get(calls_off)) : text, [...notes, ...phoneWords])
 }
 
 /** The same for a message in a partner's picture, which begins with a mark of its kind. */

@@ -28,3 +28,18 @@ export const notes: Twins = [
   ['该设备已不能登录，收不到回复，请电话联系', 'This device can’t log in, and gets no replies. Please telephone.'],
   ['请用电话或续报回复，不要回复本消息。', ' Answer by telephone or a follow-up report, not to this message.'],
 ]
+
+/** Twins of texts that fill the whole first line. */
+const firstLines = (twins: Twins): Twins => twins.map(([zh, en]) => [`^${zh}(?=\n|$)`, en])
+
+/** What a phone's keys send. Each is matched only where the phone puts it, so typed sentences stay. */
+export const phoneWords: Twins = [
+  ...firstLines([
+    ['请求支援', 'I need help here'], ['照片', 'Photo'], ['原图', 'Original'], ['语音留言', 'Voice note'],
+    ['求救时的语音，请收听', 'Spoken during my call for help. Please listen'],
+    ['对讲时信号不好，补发整段语音', 'The network failed while I talked. This is all that I said'],
+  ]),
+  ['^【平安】', '【Safe】'], ['^【道路中断】', '【Road cut】'], ['^【有人受伤】', '【Injured】'],
+  ['^【需要物资】', '【Supplies needed】'], ['^【水位上涨】', '【Water rising】'], ['^【险情】', '【Danger】'],
+  ['\n位置 (?=-?\\d+\\.\\d{5}, )', '\nAt '], ['（(\\d\\d:\\d\\d) 写）$', '(written $1)'],
+]

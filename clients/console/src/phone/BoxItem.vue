@@ -8,6 +8,7 @@ import { lacksRoom, type Item } from './outbox/item'
 import { useOutbox } from './outbox/store'
 import { deliveryOf } from './progress'
 import { reasonOf } from './reasons'
+import { shownText } from './text'
 import { words } from './words'
 
 /** One item of the outbox, with the reason why the server doesn't have it yet. */
@@ -34,7 +35,7 @@ const stuck = computed(() => outbox.stays(props.item))
   <article class="mine waiting" :class="{ stuck }" :data-testid="`waiting-${item.id}`">
     <small>{{ clock(item.at).slice(0, 5) }} <DeliveryMark :state="state" :reason="reason" /></small>
     <p>
-      {{ task.kind === 'message' ? task.text : task.kind === 'report' ? task.form.title : words.box.kinds[task.kind] }}<small
+      {{ task.kind === 'message' ? shownText(task) : task.kind === 'report' ? task.form.title : words.box.kinds[task.kind] }}<small
         v-if="task.kind === 'message' && task.files"
       > · {{ words.box.files(task.files) }}</small>
     </p>

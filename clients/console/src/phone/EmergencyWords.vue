@@ -45,9 +45,9 @@ const partner = computed(() => {
 })
 const own = computed(() => {
   const unsent = [...chats.unsent(chats.duty)].reverse().find((i) => i.task.kind === 'message' && !i.task.files)
-  if (unsent?.task.kind === 'message') return words.value.alarm.words_wait(unsent.task.text)
+  if (unsent?.task.kind === 'message') return words.value.alarm.words_wait(shownText(unsent.task))
   const sent = sinceCall.value.filter((m) => m.from === account.unit && !m.attachments?.length && !isSafeText(m)).at(-1)
-  return sent && sent.hlc > (told.value?.hlc ?? 0) ? words.value.alarm.words_sent(sent.text) : ''
+  return sent && sent.hlc > (told.value?.hlc ?? 0) ? words.value.alarm.words_sent(shownText(sent)) : ''
 })
 </script>
 

@@ -18,6 +18,7 @@ import { useOfflineTalk } from './offline'
 import { useOutbox } from './outbox/store'
 import { useRescue } from './rescue'
 import { useView } from './view'
+import { zh } from './phone_texts'
 import { words } from './words'
 
 /** Speech that was cut off, and the one most important thing besides. A small screen has no room for more. */
@@ -37,7 +38,7 @@ const siteRestored = computed(() => !!restore.news && feed.since < restore.news.
 const awaitsApproval = computed(() => useSession().me?.unit.self_named && feed.loaded && !feed.groups.size)
 const [offline, outbox, { partner }] = [useOfflineTalk(), useOutbox(), useAddress()]
 const cutSpeechWaits = computed(() =>
-  outbox.items.some(({ task }) => task.kind === 'message' && task.text === words.value.write.cut_text))
+  outbox.items.some(({ task }) => task.kind === 'message' && task.text === zh.write.cut_text))
 </script>
 
 <template>

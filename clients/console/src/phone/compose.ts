@@ -11,13 +11,15 @@ import { dutyRoom } from './origin'
 import type { Kept } from './outbox/item'
 import { useOutbox } from './outbox/store'
 import { UnfinishedNote } from './outbox/unfinished'
+import { zh } from './phone_texts'
 import { useRadio } from './radio'
 import { useView } from './view'
 import { words } from './words'
 
 /** Coordinates as text, such as "30.12345, 104.12345". The console recognises this form in a message. */
 export const spoken = (p: Place): string => `${p.lat.toFixed(5)}, ${p.lon.toFixed(5)}`
-const withPlace = (text: string, place?: Place) => (place ? `${text}\n${words.value.write.place(spoken(place))}` : text)
+// Our own words are sent in Chinese. Each page shows them in its reader's language: see `phoneWords`.
+const withPlace = (text: string, place?: Place) => (place ? `${text}\n${zh.write.place(spoken(place))}` : text)
 
 /** The messages being written. Their texts are saved, since Android may kill the page while the camera is open. */
 export const useCompose = defineStore('compose', () => {
@@ -66,7 +68,7 @@ export const useCompose = defineStore('compose', () => {
   /** Sends the draft as an ordinary message, headed by `kind` and followed by the user's coordinates. */
   const report = (kind: string, place?: Place) => sendDraftAs(withPlace(`【${kind}】${text.value.trim()}`, place))
   /** The site knows the text as a call for help. */
-  const askForSupport = (to: Num, place?: Place) => enqueue([to], withPlace(words.value.status.plea, place), [])
+  const askForSupport = (to: Num, place?: Place) => enqueue([to], withPlace(zh.status.plea, place), [])
 
   async function photos(files: Iterable<File>): Promise<void> {
     const to = recipients(chat.value) // the user may leave the conversation while the files are read
@@ -77,8 +79,8 @@ export const useCompose = defineStore('compose', () => {
     }
   }
   async function photo(file: Kept, to = recipients(chat.value)): Promise<boolean> {
-    const stored = await enqueue(to, words.value.write.photo_text, [file], { fit: true })
-    if (stored && original.value) await enqueue(to, words.value.write.original_text, [file], { later: true })
+    const stored = await enqueue(to, zh.write.photo_text, [file], { fit: true })
+    if (stored && original.value) await enqueue(to, zh.write.original_text, [file], { later: true })
     return stored
   }
 
@@ -95,7 +97,7 @@ export const useCompose = defineStore('compose', () => {
     const recorder = recording.value
     recording.value = undefined
     const file = await recorder?.stop()
-    if (recorder && file) await enqueue(recorder.to, words.value.write.voice_text, [file])
+    if (recorder && file) await enqueue(recorder.to, zh.write.voice_text, [file])
     recorder?.unfinished.drop()
   }
   return {

@@ -15,6 +15,7 @@ import type { Kept } from './outbox/item'
 import { UnfinishedNote } from './outbox/unfinished'
 import { useRadio } from './radio'
 import { useUplink } from './uplink'
+import { zh } from './phone_texts'
 import { words } from './words'
 
 /** The causes for which speech doesn't get to the server. A refusal by the floor isn't among them. */
@@ -73,8 +74,8 @@ export const useOfflineTalk = defineStore('offline-talk', () => {
     const phone = account.phone?.id
     const [file, arrived] = await Promise.all([t.stop(), !t.cut && t.arrived()])
     if (!file || arrived || account.disabled || account.phone?.id !== phone) return
-    const stored = await compose.enqueue(t.to, words.value.write[t.beganLive ? 'cut_text' : 'voice_text'], [file])
-    if (needsCopy(t)) await compose.enqueue([], words.value.write.sos_text, [file], { sos: true })
+    const stored = await compose.enqueue(t.to, zh.write[t.beganLive ? 'cut_text' : 'voice_text'], [file])
+    if (needsCopy(t)) await compose.enqueue([], zh.write.sos_text, [file], { sos: true })
     if (!t.beganLive) return
     if (stored) missedBy.value = t.chat
     navigator.vibrate?.([90, 60, 90])

@@ -6,7 +6,10 @@ import { disclosedText, withTwins } from '../../src/messages/own'
 import { marks, notes } from '../../src/messages/own_texts'
 import { noticeTitle, textOf } from '../../src/messages/text'
 import { useAsked } from '../../src/phone/asked'
+import { useCompose } from '../../src/phone/compose'
 import { useFeed } from '../../src/phone/feed'
+import { useOutbox } from '../../src/phone/outbox/store'
+import { en, zh } from '../../src/phone/phone_texts'
 import UrgentScreen from '../../src/phone/UrgentScreen.vue'
 import { useRecord } from '../../src/record/store'
 import { useSession } from '../../src/session/store'
@@ -67,6 +70,21 @@ it('words our marks and notes around a text in English', () => {
     '[Not delivered to 10002, so passed to the duty room] 救命 (Received during the exercise. It may be real: please verify.)')
   expect(withTwins('一号席 的交接记录每类最多列出 50 项未结事项，其余仍未办结，请在调度台查看。', systemNotes))
     .toMatch(/^The hand-over of 一号席 lists at most 50 open matters/)
+})
+
+it('sends an English phone’s "Need help" in Chinese, and shows it in each reader’s language', async () => {
+  const write = vi.spyOn(useOutbox(), 'write').mockResolvedValue('id')
+  await useCompose().askForSupport(10000, { lat: 28.45, lon: 119.48 })
+  const text = '请求支援\n位置 28.45000, 119.48000'
+  expect(write.mock.calls[0][0]).toMatchObject({ text })
+  expect(textOf({ text })).toBe('I need help here\nAt 28.45000, 119.48000')
+  expect(textOf({ text: '请求支援帐篷，照片稍后发' })).toBe('请求支援帐篷，照片稍后发')
+})
+
+it('has a twin of all that a phone’s keys send', () => {
+  const sent = ({ write: w }: typeof zh) => [w.photo_text, w.original_text, w.voice_text, w.sos_text, w.cut_text,
+    ...w.kinds.map((kind) => `【${kind}】\n${w.late('10:05')}`)]
+  expect(sent(zh).map((text) => textOf({ text }))).toEqual(sent(en))
 })
 
 it('has twins only of words that the server writes', () => {

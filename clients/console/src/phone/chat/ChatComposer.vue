@@ -5,6 +5,7 @@ import Icon from '../../ui/Icon.vue'
 import type { Num } from '../../wire/types'
 import { useCompose } from '../compose'
 import { useFeed } from '../feed'
+import { zh } from '../phone_texts'
 import { usePlace } from '../place'
 import { useView } from '../view'
 import { words } from '../words'
@@ -54,7 +55,7 @@ function report(kind: string) {
       <button v-show="compose.text.trim()" class="primary" data-testid="send">{{ words.send }}</button>
     </form>
     <div v-if="panel === 'reports'" class="reports">
-      <button v-for="k in words.write.kinds" :key="k" @click="report(k)">{{ k }}</button>
+      <button v-for="(k, i) in words.write.kinds" :key="k" @click="report(zh.write.kinds[i])">{{ k }}</button>
     </div>
     <div v-show="panel === 'tools'" class="tiles">
       <label class="button">

@@ -5,6 +5,7 @@ import type { Alert, Attachment, PersonStatus } from '../../wire/types'
 import { useSession } from '../../session/store'
 import { clock, now, serverTime } from '../../ui/time'
 import { useFeed } from '../feed'
+import { zh } from '../phone_texts'
 import { words } from '../words'
 import { budget, chunk, width } from '../width'
 import { shrink } from '../picture'
@@ -55,7 +56,7 @@ export async function carry(item: Item, files: Kept[], onProgress: OnProgress, s
     case 'message': {
       const attachments = await uploadFiles(task, files, onProgress, save)
       const late = (item.started ?? item.at) - item.at > LATE_MS // `started`: the first attempt to send
-      const text = late ? `${task.text}\n${words.value.write.late(clock(item.at).slice(0, 5))}`.trim() : task.text
+      const text = late ? `${task.text}\n${zh.write.late(clock(item.at).slice(0, 5))}`.trim() : task.text
       const message = { to: task.to, text, precedence: task.precedence, lifetime: 0, sign: false, attachments }
       return outcomeOf(await postAged('/messages', message, item))
     }
