@@ -14,7 +14,7 @@ import { attempt } from '../ui/fault'
 import LongList from '../ui/LongList.vue'
 import NameList from '../ui/NameList.vue'
 import UnitField from '../ui/UnitField.vue'
-import { span, stamp } from '../ui/time'
+import { now as exactNow, span, stamp } from '../ui/time'
 import UnitPictures from '../video/UnitPictures.vue'
 import { put } from '../wire/http'
 import type { Fix, Num, TrackPoint } from '../wire/types'
@@ -105,6 +105,12 @@ function bearingText(bearing: number): string {
   const degrees = String(Math.round(bearing) % 360).padStart(3, '0')
   return `${compassPoint} ${degrees}°`
 }
+/** A call for help counts the seconds, as its row in the queue does. */
+function ageText({ alert, time }: Point): string {
+  if (!alert || ofZone(alert)) return ago(now.value - time)
+  const age = span(exactNow.value - time)
+  return alert.carries ? age : t('plot.alerted', { t: age })
+}
 function moveFocus(e: KeyboardEvent): void {
   if (e.key !== 'ArrowDown' && e.key !== 'ArrowUp') return
   const direction = e.key === 'ArrowDown' ? 1 : -1
@@ -173,7 +179,7 @@ defineExpose({ measureAt: (at: Place) => { swapped.value = undefined; setOrigin(
             <b class="ellipsis"><Icon v-if="p.alert" name="siren" /> {{ p.name }} <HomeSite :number="p.unit" /></b>
             <b class="far">{{ p.way ? distance(p.way.metres) : '' }}</b>
             <span class="age" :class="p.alert ? 'dim' : ageOf(now - p.time)">
-              {{ p.alert && !ofZone(p.alert) ? $t('plot.alerted', { t: span(now - p.time) }) : ago(now - p.time) }}
+              {{ ageText(p) }}
             </span>
             <span class="dim far">{{ heading(p) }}</span>
           </button>

@@ -1,7 +1,10 @@
 import { defineStore } from 'pinia'
 import { computed, effectScope, onScopeDispose, reactive, ref, shallowRef, toRaw, watch } from 'vue'
 import { movedTo } from '../alerts/moved'
+import { firstPress } from '../alerts/presses'
 import { senderName } from '../alerts/zone'
+import { useOpenMatters } from '../matter/open'
+import { titleOf } from '../matter/words'
 import { marked } from '../plans/marked'
 import { keepLoading } from '../record/jobs'
 import { useRecord } from '../record/store'
@@ -54,8 +57,11 @@ export const useMap = defineStore('map', () => {
   }
   const alerts = computed<Point[]>(() => [...record.alerts.values()].flatMap((a) => {
     const at = a.state !== 'cleared' && placeOf(a)
-    const name = marked(a, senderName(a)) // adds an exercise's mark
-    return at ? [{ id: `a${a.id}`, at, time: a.raised, unit: a.unit, name, alert: a }] : []
+    if (!at) return []
+    // An alert that the system has raised for a matter has the name and time of that matter's row.
+    const matter = a.carries && useOpenMatters().list.find((x) => x.alerts.some(({ id }) => id === a.id))
+    const name = marked(a, matter ? titleOf(matter) : senderName(a)) // adds an exercise's mark
+    return [{ id: `a${a.id}`, at, time: matter ? matter.lead.since : firstPress(a), unit: a.unit, name, alert: a }]
   }))
   /** The units' locations. Updated only while a page shows them. */
   const units = shallowRef<Point[]>([])

@@ -1,6 +1,7 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { nextTick } from 'vue'
+import { useMap } from '../../src/map/store'
 import { useMatterRows } from '../../src/matter/matters'
 import { useOutside } from '../../src/messages/outside'
 import HandoverSheet from '../../src/positions/HandoverSheet.vue'
@@ -107,6 +108,12 @@ it('names a renamed person once in a row, and each text as of its time', async (
   await serve([{ ...text, key: 'unloaded' }, { ...text, key: 'old' }, { ...text, key: 'new' }], { state: undefined })
   expect(at('text-list').textContent.match(/林志愿|马接班/g)).toEqual(['林志愿', '林志愿', '马接班'])
   expect(useMatterRows().rows()[0].gist).toMatch(/^马接班：/)
+})
+
+it('lists an escalated need on the map with the name and time of its row', async () => {
+  raise({ unit: 10000, state: 'raised', carries: 'plea', raised: 60_000, lat: 28, lon: 119 })
+  await serve([{ kind: 'support', object: 'unit', key: '10002', who: '田中', since: 5 }], { alert: 'a' })
+  expect(useMap().alerts).toMatchObject([{ name: '需要支援 · 田中', time: 5 }])
 })
 
 it('takes the whole matter with the talk button of its SOS', async () => {
