@@ -51,6 +51,6 @@ function paste(e: Event) {
     </EnrolForm>
     <p v-if="able.limits.includes('certificate')" class="warn">{{ words.limit.certificate }}</p>
     <TrustLink />
-    <p v-if="left.deleted" data-testid="enrol-deleted">{{ words.enrol.deleted(left.deleted) }}</p>
+    <p v-if="left.deletedIDs.length" data-testid="enrol-deleted">{{ words.enrol.deleted(left.deletedIDs.length) }}</p>
   </div>
 </template>

@@ -30,6 +30,10 @@ function callOf({ id, secret, name }: Phone, item: Item): Call | undefined {
   return key || text ? { request: item.id, at: item.at, id, secret, name, key, text, lat, lon } : undefined
 }
 
+/** Whether the user has written or recorded an item, and the site lacks it. Receipts and statuses don't count. */
+const isWriting = ({ task, spare }: Item): boolean =>
+  !spare && ['message', 'report', 'report_photo', 'answer', 'head_count'].includes(task.kind)
+
 const textOf = (calls: Call[]): string => calls.flatMap((c) => c.text || []).join('\n')
 
 /**
@@ -56,9 +60,9 @@ export const useEnded = defineStore('ended', () => {
   const raisedAt = ref<number>()
   /**
    * What an ended enrolment has left. No page shows its calls, and each is deleted once the site has read it.
-   * `refusedAt` is when one couldn't be made, and `deleted` counts the other unsent items.
+   * `refusedAt` is when one couldn't be made, and `deletedIDs` has the unsent items that the user had written.
    */
-  const left = reactive(remembered(STORAGE_KEY, { calls: [] as Call[], refusedAt: 0, deleted: 0 }))
+  const left = reactive(remembered(STORAGE_KEY, { calls: [] as Call[], refusedAt: 0, deletedIDs: [] as ID[] }))
   watch(left, () => {
     try { localStorage.setItem(STORAGE_KEY, JSON.stringify(left)) } catch { /* a full phone still sends them */ }
   }, { flush: 'sync' })
@@ -71,8 +75,9 @@ export const useEnded = defineStore('ended', () => {
   function salvage(item: Item, writer: Phone | undefined): void {
     const call = item.state === 'waiting' && writer ? callOf(writer, item) : undefined
     if (call && !offered.has(item.id) && !left.calls.some((c) => c.request === item.id)) left.calls.push(call)
-    if (item.task.kind !== 'alert') left.deleted += Number(outbox.written.some((i) => i.id === item.id))
-    else if (!call && item.state !== 'held') left.refusedAt = Date.now()
+    // An item may come here again, since the outbox can read its disk before the deletion has reached that.
+    if (isWriting(item) && !left.deletedIDs.includes(item.id)) left.deletedIDs.push(item.id)
+    if (item.task.kind === 'alert' && !call && item.state !== 'held') left.refusedAt = Date.now()
   }
   function next(): Call[] | undefined {
     const disabled = account.disabled && account.phone
@@ -114,6 +119,6 @@ export const useEnded = defineStore('ended', () => {
   }
   watch([caller, () => outbox.items, () => left.calls.length], () => void send(), { immediate: true })
   watch(caller, () => { raisedAt.value = undefined })
-  watch(() => account.phone?.id, (id) => { if (id) Object.assign(left, { refusedAt: 0, deleted: 0 }) })
+  watch(() => account.phone?.id, (id) => { if (id) Object.assign(left, { refusedAt: 0, deletedIDs: [] }) })
   return { caller, raisedAt, left, salvage }
 })

@@ -98,6 +98,21 @@ it('sends what was written around a plea with it and in order, and an older text
   expect(calls.map((c) => c.text)).toEqual(['私信', '我在家里\n救命\n东巷七号'])
 })
 
+it('counts each deleted text once, and no confirmations', async () => {
+  const { account, outbox } = openPage()
+  for (const task of [text('一'), text('二'), { kind: 'notice', notice: 'n', state: 'confirmed' } as const]) {
+    await outbox.write(task)
+  }
+  vi.spyOn(disk, 'drop').mockResolvedValue() // the disk is slower than the next reading
+  await account.enter()
+  await vi.advanceTimersByTimeAsync(100)
+  await outbox.load()
+  const hide = show(EnrolView)
+  await vi.advanceTimersByTimeAsync(20_000)
+  expect(at('enrol-deleted').textContent).toMatch(/^2 条/)
+  hide()
+})
+
 it('keeps the unsent items of a person who enrols anew', async () => {
   const { account, outbox } = openPage()
   await outbox.write(text('水位上涨'))
