@@ -35,7 +35,8 @@ const stuck = computed(() => outbox.stays(props.item))
   <article class="mine waiting" :class="{ stuck }" :data-testid="`waiting-${item.id}`">
     <small>{{ clock(item.at).slice(0, 5) }} <DeliveryMark :state="state" :reason="reason" /></small>
     <p>
-      {{ task.kind === 'message' ? shownText(task) : task.kind === 'report' ? task.form.title : words.box.kinds[task.kind] }}<small
+      {{ task.kind === 'message' ? shownText(task)
+        : task.kind === 'report' ? task.form.title : words.box.kinds[task.kind] }}<small
         v-if="task.kind === 'message' && task.files"
       > · {{ words.box.files(task.files) }}</small>
     </p>

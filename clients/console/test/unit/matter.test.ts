@@ -94,7 +94,7 @@ it('shows further words in the row of the SOS, marked until they are read, witho
 it('adds the words of a revoked phone to its person’s open SOS, and says that it gets no replies', async () => {
   raise({ state: 'raised', text: undefined })
   const text = '【手机 高二号 未鉴权】救命，我被困在桥下\n桥西头第三根柱子'
-  useRecord().alerts.set('b', { id: 'b', unit: 10002, raised: 2, stage: 0, state: 'raised', device: 'ended phone 1', text })
+  useRecord().alerts.set('b', { ...useRecord().alerts.get('a')!, id: 'b', raised: 2, device: 'ended phone 1', text })
   await serve([{ ...sos, taken_by: undefined }, { ...sos, key: 'b', taken_by: undefined }])
   expect(at('matter').textContent).toMatch(/收不到回复.*未鉴权.*被困在桥下.*第三根柱子/s)
 })
