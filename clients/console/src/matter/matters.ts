@@ -1,6 +1,7 @@
 import { h, watch } from 'vue'
 import AlertFacts from '../alerts/AlertFacts.vue'
 import { historyOf, takenWords } from '../alerts/history'
+import { fromEndedDevice } from '../alerts/presses'
 import { useReach } from '../alerts/reach'
 import { cutWords, isPhoneOffline } from '../alerts/row'
 import { useAlerts } from '../alerts/store'
@@ -20,7 +21,7 @@ import { earlyID } from './early'
 import { isGathered, useOpenMatters, type OpenMatter } from './open'
 import PartList from './PartList.vue'
 import {
-  alertOf, causeOf, gistOf, handlingOf, needOf, reportOf, resultWords, saidIn, senderOf, titleOf, wordsOf,
+  alertOf, causeOf, gistOf, handlingOf, needOf, reportOf, resultWords, saidIn, sendersOf, titleOf, wordsOf,
 } from './words'
 
 const { t } = i18n.global
@@ -61,7 +62,7 @@ const common = ({ id, lead, parts }: OpenMatter) => ({
 function gatheredRow(x: OpenMatter): Matter {
   const said = saidIn(x)
   const [texts, calls] = [said.filter((p) => p.object === 'message'), said.filter((p) => p.object === 'call')]
-  const senders = [...new Set([...said].reverse().map(senderOf))]
+  const senders = sendersOf(said)
   const carrier = x.alerts.find((a) => a.state === 'raised')
   const [next, ...actions] = some<Action>(
     carrier && { label: t('queue.take'), testid: `alert-${carrier.id}-ack`, run: () => useAlerts().ack(carrier) },
@@ -104,6 +105,7 @@ export function useMatterRows(): Source {
       marks: some(
         fresh.length && { text: t('matter.new_n', { n: fresh.length }), testid: 'matter-new' },
         x.safe && { text: t('matter.safe_mark'), testid: 'matter-safe' },
+        x.alerts.some(fromEndedDevice) && { text: t('matter.no_replies'), testid: 'sender-no-replies' },
         unit && record.isGone(unit)
           ? { text: t('presence.revoked') }
           : alert && isPhoneOffline(alert) && { text: t('presence.offline'), testid: 'sender-offline' },

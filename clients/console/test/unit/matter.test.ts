@@ -1,6 +1,7 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { nextTick } from 'vue'
+import { useMap } from '../../src/map/store'
 import { useMatterRows } from '../../src/matter/matters'
 import { useOutside } from '../../src/messages/outside'
 import HandoverSheet from '../../src/positions/HandoverSheet.vue'
@@ -88,6 +89,31 @@ it('shows further words in the row of the SOS, marked until they are read, witho
   await serve([sos, { ...further, unread: false }])
   expect([posted, at('part-new'), at('matter-read')]).toEqual([['/matters/m/take {"news":2}'], null, null])
   expect(at('matter').textContent).toContain('水到胸口了')
+})
+
+it('adds the words of a revoked phone to its person’s open SOS, and says that it gets no replies', async () => {
+  raise({ state: 'raised', text: undefined })
+  const text = '【手机 高二号 未鉴权】救命，我被困在桥下\n桥西头第三根柱子'
+  useRecord().alerts.set('b', { ...useRecord().alerts.get('a')!, id: 'b', raised: 2, device: 'ended phone 1', text })
+  await serve([{ ...sos, taken_by: undefined }, { ...sos, key: 'b', taken_by: undefined }])
+  expect(at('matter').textContent).toMatch(/收不到回复.*未鉴权.*被困在桥下.*第三根柱子/s)
+})
+
+it('names a renamed person once in a row, and each text as of its time', async () => {
+  useRecord().units.set(10002, { number: 10002, name: '马接班', kind: 'person', revision: 1 })
+  useRecord().pastNames.set(10002, { unit: 10002, names: [{ name: '林志愿', until: 3 }] })
+  write('old', { at: 2, text: '早' })
+  write('new', { at: 4, text: '晚' })
+  const text = { kind: 'text', object: 'message', unit: 10002, who: '马接班', unread: true } as const
+  await serve([{ ...text, key: 'unloaded' }, { ...text, key: 'old' }, { ...text, key: 'new' }], { state: undefined })
+  expect(at('text-list').textContent.match(/林志愿|马接班/g)).toEqual(['林志愿', '林志愿', '马接班'])
+  expect(useMatterRows().rows()[0].gist).toMatch(/^马接班：/)
+})
+
+it('lists an escalated need on the map with the name and time of its row', async () => {
+  raise({ unit: 10000, state: 'raised', carries: 'plea', raised: 60_000, lat: 28, lon: 119 })
+  await serve([{ kind: 'support', object: 'unit', key: '10002', who: '田中', since: 5 }], { alert: 'a' })
+  expect(useMap().alerts).toMatchObject([{ name: '需要支援 · 田中', time: 5 }])
 })
 
 it('takes the whole matter with the talk button of its SOS', async () => {
