@@ -184,3 +184,20 @@ func TestThePreviewShowsAndQuestionsDivisionCodes(t *testing.T) {
 		t.Errorf("a code that a spreadsheet has rounded: %+v", r)
 	}
 }
+
+func TestThePreviewQuestionsACodeThatDiffersFromItsOrganisations(t *testing.T) {
+	t.Parallel()
+	dave := login(t, addressBookSite(t), "dave")
+	const heads, mistyped = "姓名,单位,区划代码\n", "赵磊,松阳县/古市镇/上河村,331124010201\n"
+	const others = "张伟,松阳县/古市镇,331124100\n王芳,松阳县/古市镇/上河村,331124100201\n周明,松阳县/古市镇,331124\n"
+	check := func(rows, want string) {
+		t.Helper()
+		out := must[wire.ImportReply](t)(dave.Import(t.Context(), strings.NewReader(heads+rows), true))
+		if got := verdicts(out); got != want || out.Rows[0].Warnings[0].Value != "331124100201" {
+			t.Errorf("%s, want %s: %+v", got, want, out)
+		}
+	}
+	check(mistyped+others, "2 create division_differs, 3 create, 4 create, 5 create")
+	mustImport(t, dave, heads+others)
+	check(mistyped, "2 create division_differs")
+}

@@ -58,11 +58,15 @@ func (p *rowPlan) readContact(v *state.View, n fusion.Number, person *Person) er
 	return nil
 }
 
-// checkDivision questions a code that is replaced, or lies outside the site's division, as when digits are swapped.
+// checkDivision questions a code that is replaced, lies outside the site's division, or differs from that of the
+// row's organisation, as when digits are swapped.
 func (p *rowPlan) checkDivision(old, updated warning.Division) {
 	if p.division != "" && !p.division.Contains(updated) && !updated.Contains(p.division) {
 		p.warnOfCell("division_outside", Division, shortCode(updated),
 			"%q lies outside this site's division %s: is it mistyped?", shortCode(updated), shortCode(p.division))
+	} else if others := p.match.filedUnder; len(others) > 0 {
+		p.warnOfCell("division_differs", Division, shortCode(others[0]),
+			"others of this organisation have the code %q: is %s mistyped?", shortCode(others[0]), shortCode(updated))
 	}
 	if old != "" && updated != old {
 		p.warn("division_replaced", "the division %q is replaced", string(old))

@@ -10,7 +10,9 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/input"
+	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/warning"
 )
 
 // match says whom a row means. The whole list is matched at once, so that the order of its rows doesn't matter.
@@ -21,6 +23,8 @@ type match struct {
 	namesake bool          // somebody else in the record has the name
 	repeats  int           // the serial of an earlier row with the same new person
 	question *wire.ImportQuestion
+
+	filedUnder []warning.Division // where the row's organisation is, if its code says otherwise
 }
 
 const (
@@ -31,6 +35,7 @@ const (
 // directory finds the entries that a row may mean.
 type directory struct {
 	site        fusion.Site
+	division    warning.Division // the site's
 	byNumber    map[fusion.Number]*entry
 	byName      map[string][]*entry
 	byTelephone map[string][]*entry
@@ -42,7 +47,9 @@ func readDirectory(v *state.View) (*directory, error) {
 	contacts, err3 := v.Contacts()
 	users, err4 := v.Users()
 	extensions, err5 := v.Extensions()
-	d := &directory{site.Number, map[fusion.Number]*entry{}, map[string][]*entry{}, map[string][]*entry{}}
+	place, err6 := v.Place()
+	d := &directory{site: site.Number, division: state.DivisionOf(place.Code), byNumber: map[fusion.Number]*entry{},
+		byName: map[string][]*entry{}, byTelephone: map[string][]*entry{}}
 	contactOf := make(map[fusion.Number]state.Contact, len(contacts))
 	for _, c := range contacts {
 		contactOf[c.Unit] = c
@@ -64,7 +71,7 @@ func readDirectory(v *state.View) (*directory, error) {
 			e.addAccounts("", x.Username)
 		}
 	}
-	return d, cmp.Or(err1, err2, err3, err4, err5)
+	return d, cmp.Or(err1, err2, err3, err4, err5, err6)
 }
 
 // add adds a unit. Those that are blocked or belong to other sites are found by their number alone.
@@ -154,12 +161,39 @@ func (im Import) matchRows(ctx context.Context) (map[int]match, error) {
 		rows[i].joinIfTaken()
 	}
 	takeByName(rows)
-	matches := make(map[int]match, len(rows))
 	for i := range rows {
 		im.ask(&rows[i])
-		matches[rows[i].serial] = rows[i].match
+	}
+	d.compareCodes(im.List, rows)
+	matches := make(map[int]match, len(rows))
+	for _, r := range rows {
+		matches[r.serial] = r.match
 	}
 	return matches, nil
+}
+
+// compareCodes notes the rows whose division code differs from that of the others in their organisation. It counts
+// the people as they will be after the import.
+func (d *directory) compareCodes(list *List, rows []openRow) {
+	filing, listed := notify.NewFiling(d.division), make(map[fusion.Number]bool)
+	orgs, codes := make([]string, len(rows)), make([]warning.Division, len(rows))
+	for i, r := range rows {
+		x := list.At(i)
+		codes[i], _ = ReadDivision(x.Cells[Division])
+		orgs[i] = cmp.Or(x.Org(""), x.SectionOrg())
+		if old := d.byNumber[r.known]; old != nil {
+			orgs[i], codes[i], listed[r.known] = x.Org(old.unit.Org), cmp.Or(codes[i], old.contact.Division), true
+		}
+		filing.Add(orgs[i], codes[i])
+	}
+	for n, e := range d.byNumber {
+		if !listed[n] && isOwn(n, d.site) && !e.unit.Revoked {
+			filing.Add(e.unit.Org, e.contact.Division)
+		}
+	}
+	for i := range rows {
+		rows[i].filedUnder = filing.Elsewhere(orgs[i], codes[i])
+	}
 }
 
 // left returns the candidates from some likeness on that no other row has taken.

@@ -45,7 +45,7 @@ type ImportRow struct {
 	// Warnings are emergency_number (the number's short form is an emergency number), other_site,
 	// class_unknown, zero_lost, telephone_renamed, names_split, names_unclear, namesake, merged,
 	// mobile_odd, renamed, number_unused, cell_error, duty_replaced, duties_cut, division_replaced,
-	// division_outside, other_unknown, other_ambiguous, radio_moved and radio_system_unknown.
+	// division_outside, division_differs, other_unknown, other_ambiguous, radio_moved and radio_system_unknown.
 	Warnings []ImportWarning `json:"warnings,omitempty"`
 	// Left are the parts that another administrator must import: unit, contact, extension, groups, user.
 	Left     []string `json:"left,omitempty"`
@@ -59,8 +59,8 @@ type ImportRow struct {
 type ImportWarning struct {
 	Warning string `json:"warning"`          // its kind, in snake_case
 	Detail  string `json:"detail"`           // explains it in English
-	Column  string `json:"column,omitempty"` // the column, for cell_error and division_outside
-	Value   string `json:"value,omitempty"`  // the code, for division_outside
+	Column  string `json:"column,omitempty"` // the column, for cell_error, division_outside and division_differs
+	Value   string `json:"value,omitempty"`  // the row's code for division_outside, the others' for division_differs
 }
 
 // ImportQuestion asks whether a row means somebody whom the site knows already.

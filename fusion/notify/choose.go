@@ -27,6 +27,8 @@ type resident struct {
 
 	siteDivision    warning.Division // empty if the site has none
 	countysDivision warning.Division // in the county's address book, if that has them
+
+	filedUnder []warning.Division // where their organisation is, if their code says otherwise
 }
 
 // maxFixAge is how long a fix counts as proof that somebody is outside an area.
@@ -68,7 +70,11 @@ func residentsAndGuests(v *state.View) ([]resident, error) {
 		r.Unit, r.unplaced, r.siteDivision = u.Number, r.Division == "", own
 		list = append(list, r)
 	})
+	filing := filingOf(list, own)
 	for i, r := range list { // after the scan, since scans can't be nested
+		if !r.guest {
+			list[i].filedUnder = filing.Elsewhere(r.org, r.Division)
+		}
 		list[i].bareAccount, list[i].Division = !r.guest && r.isBareAccount(v), cmp.Or(r.Division, own)
 	}
 	return list, err
@@ -82,11 +88,29 @@ func byUnit[T any](list []T, unit fusion.Number, unitOf func(T) fusion.Number) (
 	return x
 }
 
-// isMisplaced reports whether a person's code lies outside their site. It may be mistyped, so they may be anywhere in
-// the site. That isn't so for somebody whom the county has moved to another township: the county warns them there.
-func (r resident) isMisplaced() bool {
-	movedByCounty := r.countysDivision == r.Division && r.siteDivision.At(warning.County).Contains(r.Division)
-	return r.siteDivision != "" && r.Division != "" && !r.siteDivision.Contains(r.Division) && !movedByCounty
+// otherPlaces returns where else a person may be if their code is in doubt, the likeliest first: where they are filed,
+// and anywhere in the site if the code lies outside it. There is no doubt about somebody whom the county has moved to
+// another township: the county warns them there.
+func (r resident) otherPlaces() []warning.Division {
+	switch {
+	case r.siteDivision == "" || r.Division == "" || r.siteDivision.Contains(r.Division):
+		return r.filedUnder
+	case r.countysDivision == r.Division && r.siteDivision.At(warning.County).Contains(r.Division):
+		return nil
+	}
+	return append(slices.Clip(r.filedUnder), r.siteDivision)
+}
+
+// listedUnder returns the division under which a warning lists a person. It prefers one that the warning touches, or
+// somebody with a mistyped code might be told that they are out of its area.
+func (r resident) listedUnder(w warning.Warning) warning.Division {
+	place := r.Division
+	for _, other := range r.otherPlaces() {
+		if !w.Touches(place) {
+			place = other
+		}
+	}
+	return place
 }
 
 // cover says whether an area covers a person. They count as outside only if their division or a fresh fix
@@ -101,8 +125,8 @@ func (r resident) cover(area warning.Area, now time.Time) warning.Cover {
 		if r.Division != "" {
 			byDivision = zone.CoversDivision(r.Division)
 		}
-		if r.isMisplaced() {
-			byDivision = max(byDivision, zone.CoversDivision(r.siteDivision))
+		for _, place := range r.otherPlaces() {
+			byDivision = max(byDivision, zone.CoversDivision(place))
 		}
 		if r.fix.At != 0 {
 			byLocation = zone.CoversPosition(warning.Point{Lat: r.fix.Lat, Lon: r.fix.Lon})
@@ -364,9 +388,7 @@ func (c *chooser) recipient(p resident) state.Recipient {
 	prior, cover := c.earlier[p.Unit], warning.Outside
 	if n.Kind.Warns() {
 		r.Part, cover = p.part(n.Warning.Warning, c.now)
-		if p.isMisplaced() && !n.Warning.Touches(p.Division) { // or they might be told that they are out of its area
-			r.Division = p.siteDivision
-		}
+		r.Division = p.listedUnder(n.Warning.Warning)
 	}
 	part := n.Part(r.Part)
 	inAudience := cover != warning.Outside && !part.AllClear && p.inAudienceOf(n)

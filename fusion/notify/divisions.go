@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/warning"
@@ -39,19 +38,24 @@ type divisionStats struct {
 	people, located int
 	sum             warning.Point
 	names           map[string]int
+	overruled       []string           // names among its people that belong to another code
 	site            string             // the name of the site that has this division
 	told            state.DivisionName // the stored name and centre, which a site below may have reported
 }
 
-func (s *divisionStats) add(level warning.Level, org string, fix state.Fix) {
+// add counts a person of the division d. Their organisation doesn't name d if it is filed elsewhere.
+func (s *divisionStats) add(d warning.Division, p resident, filed []warning.Division) {
 	s.people++
-	if fix.At != 0 {
+	if p.fix.At != 0 {
 		s.located++
-		s.sum.Lat, s.sum.Lon = s.sum.Lat+fix.Lat, s.sum.Lon+fix.Lon
+		s.sum.Lat, s.sum.Lon = s.sum.Lat+p.fix.Lat, s.sum.Lon+p.fix.Lon
 	}
-	if pattern := divisionNames[level]; pattern != nil {
-		for segment := range strings.SplitSeq(org, "/") {
-			if m := pattern.FindStringSubmatch(segment); m != nil {
+	pattern, overruled := divisionNames[d.Level()], len(filed) > 0 && !slices.ContainsFunc(filed, d.Contains)
+	if pattern != nil {
+		for segment := range strings.SplitSeq(p.org, "/") {
+			if m := pattern.FindStringSubmatch(segment); m != nil && overruled {
+				s.overruled = append(s.overruled, m[1])
+			} else if m != nil {
 				s.names[m[1]]++
 			}
 		}
@@ -69,7 +73,9 @@ func (s *divisionStats) result(code warning.Division) KnownDivision {
 	if n := float64(s.located); n > 0 {
 		d.Centre = &warning.Point{Lat: s.sum.Lat / n, Lon: s.sum.Lon / n}
 	}
-	d.completeFrom(s.told)
+	if !slices.Contains(s.overruled, s.told.Name) { // it may have been stored before the other people were entered
+		d.completeFrom(s.told)
+	}
 	return d
 }
 
@@ -93,8 +99,7 @@ func Divisions(v *state.View) ([]KnownDivision, error) {
 	people, err1 := residents(v)
 	place, err2 := v.Place()
 	peers, err3 := enrolledOrBelow(v)
-	orgs := make(map[fusion.Number]string)
-	if err := cmp.Or(err1, err2, err3, v.EachUnit(func(u state.Unit) { orgs[u.Number] = u.Org })); err != nil {
+	if err := cmp.Or(err1, err2, err3); err != nil {
 		return nil, err
 	}
 	found := make(map[warning.Division]*divisionStats)
@@ -108,8 +113,10 @@ func Divisions(v *state.View) ([]KnownDivision, error) {
 			}
 		}
 	}
+	filing := filingOf(people, state.DivisionOf(place.Code))
 	for _, p := range people {
-		eachAncestor(p.Division, func(d warning.Division, s *divisionStats) { s.add(d.Level(), orgs[p.Unit], p.fix) })
+		filed := filing.places(p.org, p.Division)
+		eachAncestor(p.Division, func(d warning.Division, s *divisionStats) { s.add(d, p, filed) })
 	}
 	for _, p := range append(peers, state.Peer{Code: place.Code}) { // the other sites and this one
 		eachAncestor(state.DivisionOf(p.Code), func(d warning.Division, s *divisionStats) {

@@ -6,7 +6,7 @@ import { ask } from '../ui/ask'
 import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 import { now, toField } from '../ui/time'
-import { contains, levelOf, levels } from '../warnings/division'
+import { contains, distinctNames, levelOf, levels } from '../warnings/division'
 import { updating } from '../warnings/form'
 import { areaOf, changeable } from '../warnings/notice'
 import NoticeBadge from '../warnings/NoticeBadge.vue'
@@ -36,6 +36,7 @@ const offered = computed(() => {
   const lowest = Math.max(levels.indexOf('township'), levelOf(warnings.own) + 1)
   return [...warnings.divisions.keys()].filter((c) => contains(warnings.own, c) && levelOf(c) <= lowest)
 })
+const label = computed(() => distinctNames([...warnings.divisions.keys()], warnings.nameOf))
 const hint = computed(() => (areaOf(notice.value).divisions.length ? 'arrivals.own_area' : 'arrivals.everybody'))
 onMounted(warnings.readPlaces)
 
@@ -76,7 +77,7 @@ async function decide(action: 'release' | 'dismiss'): Promise<void> {
       <legend>{{ $t('arrivals.area') }}</legend>
       <div class="row places">
         <label v-for="c in offered" :key="c">
-          <input v-model="divisions" type="checkbox" :value="c" /> {{ warnings.nameOf(c) }}
+          <input v-model="divisions" type="checkbox" :value="c" /> {{ label(c) }}
         </label>
       </div>
       <small class="dim">{{ $t(hint) }}</small>

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import AreaDialog from './AreaDialog.vue'
-import { contains, levelOf, readCodes } from './division'
+import { contains, distinctNames, levelOf, readCodes } from './division'
 import type { Form } from './form'
 import { placeOf } from './form'
 import { useWarnings } from './store'
@@ -26,6 +26,7 @@ const offered = computed(() => {
   const top = below.reduce((least, c) => Math.min(least, levelOf(c)), Infinity)
   return below.filter((c) => levelOf(c) === top).slice(0, MAX_OFFERED)
 })
+const label = computed(() => distinctNames([...warnings.divisions.keys()], warnings.nameOf))
 function add(codes: string[]): void {
   form.value.divisions = [...new Set([...form.value.divisions, ...codes])]
   text.value = ''
@@ -47,7 +48,7 @@ function enter(e: KeyboardEvent): void {
       <button
         v-for="c in form.divisions" :key="c" class="small on" :title="$t('ui.remove')" @click="form.divisions = form.divisions.filter((x) => x !== c)"
       >
-        {{ warnings.nameOf(c) }} ✕
+        {{ label(c) }} ✕
       </button>
       <button v-if="shapeCount" class="small on" :title="$t('ui.remove')" @click="form.polygons = []; form.circles = []">
         {{ $t('warnings.form.shapes', { n: shapeCount }) }} ✕
@@ -62,7 +63,7 @@ function enter(e: KeyboardEvent): void {
     </div>
     <!-- The field keeps the focus, so that a click adds the offered division and not the typed code. -->
     <div class="row offered" @mousedown.prevent>
-      <button v-for="c in offered" :key="c" class="small" :data-testid="`area-${c}`" @click="add([c])">{{ warnings.nameOf(c) }}</button>
+      <button v-for="c in offered" :key="c" class="small" :data-testid="`area-${c}`" @click="add([c])">{{ label(c) }}</button>
     </div>
     <small v-if="typed.wrong.length && !offered.length" class="bad">{{ $t('warnings.form.no_area', { text: typed.wrong[0] }) }}</small>
   </div>

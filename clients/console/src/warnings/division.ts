@@ -14,6 +14,18 @@ export const overlaps = (a: string, b: string): boolean => contains(a, b.padEnd(
 /** The code as people write it: with 6, 9 or 12 digits. */
 export const shortCode = (code: string): string => code.slice(0, Math.max(6, significantDigits[levelOf(code)]))
 
+/** Returns a nameOf that tells namesakes among some codes apart, by the division above and the code. */
+export function distinctNames(codes: string[], nameOf: (code: string) => string): (code: string) => string {
+  const counts = new Map<string, number>()
+  for (const name of codes.map(nameOf)) counts.set(name, (counts.get(name) ?? 0) + 1)
+  return (code) => {
+    if ((counts.get(nameOf(code)) ?? 0) < 2) return nameOf(code)
+    const above = code.slice(0, significantDigits[levelOf(code) - 1]).padEnd(12, '0')
+    const named = nameOf(above) === shortCode(above) ? '' : `${nameOf(above)} `
+    return `${nameOf(code)} (${named}${shortCode(code)})`
+  }
+}
+
 /** Reads codes as people type and paste them. */
 export function readCodes(text: string): { codes: string[]; wrong: string[] } {
   const words = plain(text).split(/[\s,;、]+/).filter(Boolean)
