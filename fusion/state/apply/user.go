@@ -48,6 +48,7 @@ func (c *Change) setUser(x state.UserChange) error {
 	if !there && x.Secret == nil {
 		return refuse.Bad("secret_missing", "a new user needs a password")
 	}
+	held := c.activeRoles(old)
 	u.Epoch, u.TOTP = old.Epoch, old.TOTP
 	if l, _ := kv.Get[state.Login](c, table.Login.Named(u.Name)); l.HandedPassword { // it must stay good for one use only
 		u.MustChange = true
@@ -70,7 +71,7 @@ func (c *Change) setUser(x state.UserChange) error {
 			return err
 		}
 	}
-	return c.keepAdministrators(c.activeRoles(old))
+	return c.keepAdministrators(held)
 }
 
 func (c *Change) checkUser(u state.User) error {
@@ -202,6 +203,7 @@ func (c *Change) DeleteUser(k state.NameKey) error {
 	if err != nil {
 		return err
 	}
+	held := c.activeRoles(u)
 	for _, k := range []kv.Key{table.User.Named(u.Name), table.UserSecret.Named(u.Name),
 		table.UserOfUnit.Of(u.Unit).Text(u.Name)} {
 		c.Delete(k)
@@ -214,7 +216,7 @@ func (c *Change) DeleteUser(k state.NameKey) error {
 	if err := c.endPhonesOf(u.Name); err != nil {
 		return err
 	}
-	return c.keepAdministrators(c.activeRoles(u))
+	return c.keepAdministrators(held)
 }
 
 // vacate removes a deleted user from every position.

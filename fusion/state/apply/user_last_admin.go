@@ -30,7 +30,7 @@ func (c *Change) keepAdministrators(touched []fusion.Role) error {
 
 func (c *Change) anybodyActsAs(r fusion.Role) bool {
 	return slices.ContainsFunc(kv.List[state.User](c, table.User.Key()), func(u state.User) bool {
-		return slices.Contains(u.Roles, r) && c.CanLogIn(u)
+		return slices.Contains(c.activeRoles(u), r)
 	})
 }
 
@@ -40,9 +40,10 @@ func (c *Change) CanLogIn(u state.User) bool {
 	return !u.Disabled && !(unit.Revoked && state.IsUpgraded(c))
 }
 
-// activeRoles returns the roles in which a user can act.
+// activeRoles returns the roles in which a user can act at the console. That takes a password, which the account of
+// an invited phone lacks. The previous release overlooks the password.
 func (c *Change) activeRoles(u state.User) []fusion.Role {
-	if !c.CanLogIn(u) {
+	if !c.CanLogIn(u) || (state.IsUpgraded(c) && !kv.Has(c, table.UserSecret.Named(u.Name))) {
 		return nil
 	}
 	return u.Roles

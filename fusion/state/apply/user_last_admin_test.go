@@ -50,3 +50,19 @@ func TestBeforeAnUpgradeOnlyTheLastSecurityAdministratorStays(t *testing.T) {
 	s.do(command.UserDelete, state.NameKey{Name: "audit"})
 	s.do(command.UnitSet, s.revocationOf(10701))
 }
+
+func TestAnAccountWithoutAPasswordSucceedsNoAdministrator(t *testing.T) {
+	s := sampleSite(t)
+	s.addAdmin("last", 10701, fusion.SecurityAdmin)
+	s.invite(1, state.PhoneInvitation{Groups: []fusion.Number{10100}, Team: "志愿者", Uses: 5})
+	s.do(command.PhoneEnrol, enrolling(1, 1, "王芳"))
+	volunteer, last := must[state.User](t)(s.view().User("phone.500")), must[state.User](t)(s.view().User("last"))
+	volunteer.Roles, last.Roles = last.Roles, nil
+	s.do(command.UserSet, state.UserChange{User: volunteer})
+	s.refused("last_security_admin", command.UserSet, state.UserChange{User: last})
+	s.refused("last_security_admin", command.UserDelete, state.NameKey{Name: "last"})
+	s.refused("last_security_admin", command.UnitSet, s.revocationOf(10701))
+	volunteer = must[state.User](t)(s.view().User("phone.500"))
+	s.do(command.UserSet, state.UserChange{User: volunteer, Secret: &state.UserSecret{Password: passwordHash}})
+	s.do(command.UserSet, state.UserChange{User: last})
+}
