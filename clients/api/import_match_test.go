@@ -201,3 +201,16 @@ func TestThePreviewQuestionsACodeThatDiffersFromItsOrganisations(t *testing.T) {
 	mustImport(t, dave, heads+others)
 	check(mistyped, "2 create division_differs")
 }
+
+func TestThePreviewSaysThatAPersonWasRevoked(t *testing.T) {
+	t.Parallel()
+	h := addressBookSite(t)
+	dave := login(t, h, "dave")
+	h.Do(command.UnitSet, state.Unit{Number: 13001, Name: "张伟", Org: "古市镇", Kind: state.PersonUnit, Revoked: true})
+	h.Do(command.ContactSet, state.Contact{Unit: 13001, Mobiles: []string{"13900000001"}})
+	list := fullList(",张伟,古市镇,,…1\n,张伟,西屏镇,,…2")
+	out := must[wire.ImportReply](t)(dave.Import(t.Context(), strings.NewReader(list), true))
+	if got := verdicts(out); got != "2 create was_revoked, 3 create" {
+		t.Error(got)
+	}
+}

@@ -41,6 +41,9 @@ func (p *rowPlan) readUnit(v *state.View, n fusion.Number, person *Person) error
 	default:
 		p.reply.Action = "create"
 		u.Org = cmp.Or(u.Org, person.SectionOrg())
+		if p.match.revoked {
+			p.warn("was_revoked", "a person of this name was revoked, and would be entered anew")
+		}
 		if person.Cells[Number] == "" && p.match.namesake && p.match.question == nil {
 			p.warn("namesake", "somebody else has this name: if it is the same person, add the number")
 		}

@@ -21,6 +21,7 @@ type match struct {
 	wanted   fusion.Number // the row's number, unless it belongs to somebody else
 	merged   bool          // the entry was merged into another
 	namesake bool          // somebody else in the record has the name
+	revoked  bool          // the row resembles a person who was revoked
 	repeats  int           // the serial of an earlier row with the same new person
 	question *wire.ImportQuestion
 
@@ -39,6 +40,7 @@ type directory struct {
 	byNumber    map[fusion.Number]*entry
 	byName      map[string][]*entry
 	byTelephone map[string][]*entry
+	revoked     map[string][]*entry // by name
 }
 
 func readDirectory(v *state.View) (*directory, error) {
@@ -49,7 +51,7 @@ func readDirectory(v *state.View) (*directory, error) {
 	extensions, err5 := v.Extensions()
 	place, err6 := v.Place()
 	d := &directory{site: site.Number, division: state.DivisionOf(place.Code), byNumber: map[fusion.Number]*entry{},
-		byName: map[string][]*entry{}, byTelephone: map[string][]*entry{}}
+		byName: map[string][]*entry{}, byTelephone: map[string][]*entry{}, revoked: map[string][]*entry{}}
 	contactOf := make(map[fusion.Number]state.Contact, len(contacts))
 	for _, c := range contacts {
 		contactOf[c.Unit] = c
@@ -74,13 +76,17 @@ func readDirectory(v *state.View) (*directory, error) {
 	return d, cmp.Or(err1, err2, err3, err4, err5, err6)
 }
 
-// add adds a unit. Those that are blocked or belong to other sites are found by their number alone.
+// add adds a unit. Those that are revoked or belong to other sites are matched by their number alone.
 func (d *directory) add(u state.Unit, c state.Contact) {
 	e := &entry{unit: u, contact: c}
 	e.marks = marks{number: u.Number, name: input.Name(u.Name), kind: u.Kind, org: orgPath(u.Org)}
 	e.addContact(c)
 	d.byNumber[u.Number] = e
-	if !isOwn(u.Number, d.site) || (u.Revoked && !e.isMerged()) {
+	if !isOwn(u.Number, d.site) {
+		return
+	}
+	if u.Revoked && !e.isMerged() {
+		d.revoked[e.name] = append(d.revoked[e.name], e)
 		return
 	}
 	d.byName[e.name] = append(d.byName[e.name], e)
@@ -151,6 +157,7 @@ func (im Import) matchRows(ctx context.Context) (map[int]match, error) {
 		m := marksOf(x, d.site)
 		rows[i] = openRow{serial: x.Serial, candidates: d.candidates(m), holder: d.byNumber[m.number]}
 		rows[i].match = match{wanted: m.number, namesake: len(d.byName[m.name]) > 0, repeats: first.note(m, x.Serial)}
+		rows[i].revoked = slices.ContainsFunc(d.revoked[m.name], func(e *entry) bool { return likenessOf(m, e) != unlike })
 	}
 	for _, sure := range []likeness{numbered, proven} {
 		for i := range rows {

@@ -43,7 +43,7 @@ type ImportRow struct {
 	// Question is set if it isn't sure whom the row means. Until it is answered, Error is person_unclear.
 	Question *ImportQuestion `json:"question,omitempty"`
 	// Warnings are emergency_number (the number's short form is an emergency number), other_site,
-	// class_unknown, zero_lost, telephone_renamed, names_split, names_unclear, namesake, merged,
+	// class_unknown, zero_lost, telephone_renamed, names_split, names_unclear, namesake, was_revoked, merged,
 	// mobile_odd, renamed, number_unused, cell_error, duty_replaced, duties_cut, division_replaced,
 	// division_outside, division_differs, other_unknown, other_ambiguous, radio_moved and radio_system_unknown.
 	Warnings []ImportWarning `json:"warnings,omitempty"`

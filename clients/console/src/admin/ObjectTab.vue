@@ -103,6 +103,9 @@ async function save(form: Row, password: string) {
   // Objects with a password travel in a wrapper, such as { user: {…}, password: '…' }.
   const wrapped = props.kind.id === 'users' || props.kind.id === 'extensions'
   const replaced = isNew.value ? replacedEntry.value : 0
+  const revokes = !isNew.value && object.revoked && !editing.value?.revoked
+  const question = t('admin.confirm_revoke', { what: object.name })
+  if (revokes && !await askToDelete(keyOf(object), question, t('admin.revoke'))) return
   let partly = false
   await attempt(async () => {
     if (radios && !await mayTake(readRadios(radios), replaced || object.number as number)) return

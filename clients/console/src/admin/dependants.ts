@@ -16,7 +16,7 @@ function linesOf(list: Dependant[]): string[] {
   })
 }
 
-/** Asks whether to delete a user (by name) or something with a number, and says what relies on it. */
+/** Asks whether to delete or revoke a user (by name) or something with a number, and says what relies on it. */
 export async function askToDelete(object: string | number, question: string, yes: string): Promise<boolean> {
   const path = typeof object === 'string' ? `/users/${encodeURIComponent(object)}` : `/numbers/${object}`
   let list: Dependant[] = []

@@ -37,6 +37,7 @@ export const zh = {
       names_split: '一格里有多个姓名，已分开，请核对电话',
       names_unclear: '这一格可能是多个人，现按一人导入。如是多人，请一人一行',
       merged: '此人已并入另一条记录，这一行不导入。请从名单中删去',
+      was_revoked: '有同名的人已注销，导入会重新建立此人。如不再需要，请从名单中删去；如要恢复，请在“人员与终端”中取消“已注销”',
       namesake: '通讯录里已有同名的人，这里会另建一人。如是同一人，请填上其号码',
       mobile_odd: '“{what}”不是 11 位手机号，可能打不通',
       duty_replaced: '原职务“{what}”将被替换，按原职务通知的预案不再通知此人。如为兼任，请两个都写，用顿号隔开',
@@ -132,6 +133,8 @@ export const en: typeof zh = {
       names_split: 'the cell has several names: check whose telephone is whose',
       names_unclear: 'this may be several people, and is taken as one: give each a row',
       merged: 'This entry was merged into another, so the row is skipped',
+      was_revoked: 'a person of this name was revoked, and would be entered anew: '
+        + 'remove the row, or undo the revocation',
       namesake: 'somebody else has this name: if it is the same person, add the number',
       mobile_odd: '“{what}” isn’t a mobile number of 11 digits',
       duty_replaced: 'the duty “{what}” is replaced, also for plans that name it. If it still holds, write both',

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
 import { useRecord } from '../record/store'
 import { day, toField } from '../ui/time'
 import type { RosterShift } from '../wire/types'
@@ -8,6 +9,12 @@ import type { RosterShift } from '../wire/types'
 const props = defineProps<{ shifts: RosterShift[]; editable?: boolean }>()
 defineEmits<{ edit: [RosterShift] }>()
 const record = useRecord()
+const { t } = useI18n()
+/** A revoked person isn't called, so their shift needs somebody else. A merged entry lives on in another. */
+function nameOf(n: number): string {
+  const [unit, name] = [record.units.get(record.currentNumber(n)), record.nameOf(n)]
+  return unit?.revoked ? t('roster.revoked', { name }) : name
+}
 const posts = computed(() => [...new Set(props.shifts.map((s) => s.post))].sort((a, b) => a.localeCompare(b, 'zh')))
 const days = computed(() => {
   const byDay = new Map<string, RosterShift[]>()
@@ -30,7 +37,7 @@ const hours = (s: RosterShift) =>
         <td v-for="p in posts" :key="p">
           <div v-for="(s, i) in ofDay.filter((x) => x.post === p)" :key="i" class="row">
             <small class="dim">{{ hours(s) }}</small>
-            <span v-if="s.units?.length">{{ s.units.map((n) => record.nameOf(n)).join('、') }}</span>
+            <span v-if="s.units?.length">{{ s.units.map(nameOf).join('、') }}</span>
             <b v-else class="warn">{{ $t('roster.vacant') }}</b>
             <button v-if="editable" class="small plain" data-testid="shift-edit" @click="$emit('edit', s)">
               {{ $t('ui.edit') }}

@@ -1,6 +1,7 @@
 export const zh = {
   nav: { roster: '值班表' },
   roster: {
+    revoked: '{name}（已注销）',
     today: '今日值班', stale: '读不到最新情况，所示内容可能已过时。', away: '（{name}请假）', vacant: '空缺', date: '日期',
     none: '还没有值班表。可直接导入单位现成的 Excel 或 CSV 表：一列“日期”，再加“带班领导”“值班员”等列。',
     gap: { vacant: '空缺，改叫', ended: '已到期，仍叫', nobody: '无人可叫' },
@@ -46,6 +47,7 @@ export const zh = {
 export const en: typeof zh = {
   nav: { roster: 'Roster' },
   roster: {
+    revoked: '{name} (revoked)',
     today: 'On duty today', stale: 'This may be out of date.', away: '({name} is away)', vacant: 'vacant', date: 'Date',
     none: "There is no roster yet. Import your office's Excel or CSV table, with 日期 and posts such as 值班员.",
     gap: { vacant: 'vacant; calls go to', ended: 'run out; calls go to', nobody: 'nobody to call' },

@@ -1,10 +1,15 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { nextTick } from 'vue'
 import { askToDelete } from '../../src/admin/dependants'
+import { kinds } from '../../src/admin/kinds'
+import ObjectTab from '../../src/admin/ObjectTab.vue'
+import { useRecord } from '../../src/record/store'
+import ShiftTable from '../../src/roster/ShiftTable.vue'
 import SheetDialog from '../../src/reports/SheetDialog.vue'
 import { useSession } from '../../src/session/store'
 import { question } from '../../src/ui/ask'
-import type { Me, Report } from '../../src/wire/types'
+import type { Me, Report, SiteInfo } from '../../src/wire/types'
 import { at, show } from './page'
 
 const requests: string[] = []
@@ -30,6 +35,27 @@ it('says what relies on a person before deleting them', async () => {
   expect(question.value?.text).toBe('确定删除？\n值班表中还排有此人的班，需另排他人：县防办\n这些人将没有替补：张三、李四')
   question.value?.answer(false)
   expect(await answer).toBe(false)
+})
+
+it('says the same before revoking them, and marks them in the roster afterwards', async () => {
+  const unit = { number: 10102, name: '赵磊', kind: 'person' as const, revision: 1 }
+  useSession().site = { number: 1 } as SiteInfo
+  useRecord().units.set(10102, unit)
+  let hide = show(ObjectTab, { kind: kinds.find((k) => k.id === 'units') })
+  at('units-10102').querySelector<HTMLElement>('button:last-child')!.click()
+  await nextTick()
+  at('field-revoked').click()
+  document.querySelector('#object')!.dispatchEvent(new Event('submit'))
+  await vi.waitUntil(() => question.value)
+  expect(question.value?.text).toMatch(/^确定注销“赵磊”.*需另排他人：县防办/s)
+  expect(requests.filter((url) => url.endsWith('/units/10102'))).toEqual([])
+  question.value?.answer(true)
+  await vi.waitUntil(() => requests.some((url) => url.endsWith('/units/10102')))
+  hide()
+  useRecord().units.set(10102, { ...unit, revoked: true })
+  hide = show(ShiftTable, { shifts: [{ post: '白班', from: 1, to: 2, units: [10102] }] })
+  expect(document.body.textContent).toContain('赵磊（已注销）')
+  hide()
 })
 
 it('questions more seriously injured than injured people before signing', async () => {
