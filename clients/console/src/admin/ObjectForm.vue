@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, reactive, ref } from 'vue'
+import { computed, reactive, ref, watch } from 'vue'
 import { fullNumber } from '../record/find'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
@@ -20,6 +20,10 @@ const record = useRecord()
 const session = useSession()
 const draft = reactive<Record<string, unknown>>({ ...props.kind.fresh(), ...props.object })
 const password = ref('')
+// The server leaves out a flag that is false, so a default would take its place. A typed password is for one log-in.
+watch(() => !!password.value, (typed) => {
+  if (props.kind.id === 'users') draft.must_change = typed || !!props.object.must_change
+}, { immediate: true })
 /** Set by FreeNumber, which suggests a number for a new object and checks the one that was typed. */
 const badNumber = ref(false)
 const singularKind = computed(() => props.kind.id.slice(0, -1) as 'unit' | 'group' | 'position')
