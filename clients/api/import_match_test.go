@@ -214,3 +214,22 @@ func TestThePreviewSaysThatAPersonWasRevoked(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestAnImportAsksAboutNamesakesWhoseMobilesAreSwapped(t *testing.T) {
+	t.Parallel()
+	for answer, want := range []string{"12006 陈静 …2, 12007 陈静 …1", "12006 陈静 …1, 12007 陈静 …2"} {
+		h := addressBookSite(t)
+		dave := login(t, h, "dave")
+		mustImport(t, dave, fullList(",陈静,,,…1\n,陈静,,,…2"))
+		list := fullList("12006,陈静,,,…2\n12007,陈静,,,…1")
+		asked := importAnswering(t, h, dave, list, "")
+		if got := verdicts(asked); got != "2 refused person_unclear, 3 refused person_unclear" {
+			t.Fatal(got)
+		}
+		answers := fmt.Sprintf("%s:%d,%s:%d", asked.Rows[0].Question.ID, 12006+answer, asked.Rows[1].Question.ID,
+			12007-answer)
+		if done := importAnswering(t, h, dave, list, answers); !done.Applied || importedPeople(t, dave) != want {
+			t.Errorf("%s, want %s: %+v", importedPeople(t, dave), want, done)
+		}
+	}
+}

@@ -123,6 +123,9 @@ func (d *directory) candidates(row *marks) (found []candidate) {
 	}
 	for _, e := range entries {
 		l := likenessOf(row, e)
+		if l == numbered && d.hasNamesakesMobile(row, e) {
+			l = doubtful
+		}
 		if e.isMerged() && e.number == row.number {
 			l = numbered
 		}
@@ -132,6 +135,13 @@ func (d *directory) candidates(row *marks) (found []candidate) {
 	}
 	slices.SortStableFunc(found, func(a, b candidate) int { return cmp.Compare(b.likeness, a.likeness) })
 	return slices.Clone(found[:min(len(found), maxCandidates)])
+}
+
+// hasNamesakesMobile reports whether a row's number points to an entry, and its mobile to a namesake instead.
+func (d *directory) hasNamesakesMobile(row *marks, e *entry) bool {
+	return overlap(row.mobiles, e.mobiles) != agrees && slices.ContainsFunc(d.byName[row.name], func(other *entry) bool {
+		return !other.isMerged() && overlap(row.mobiles, other.mobiles) == agrees
+	})
 }
 
 // openRow is a row while the list is matched.
