@@ -8,13 +8,13 @@ import { useSession } from '../session/store'
 import WayLines from '../thin/WayLines.vue'
 import { ask } from '../ui/ask'
 import { useDraft } from '../ui/draft'
-import { attempt, explain } from '../ui/fault'
+import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 import NumberPicker from '../people/NumberPicker.vue'
 import type { Num } from '../wire/types'
 import { cutOffFrom } from './cutoff'
 import { useLeftOut } from './leftout'
-import { orderSitesInstead } from './order_sites'
+import { explainOrder, orderSitesInstead } from './order_sites'
 import { groupsOf, reached } from './orders'
 import { useOpenOrders } from './unrecorded'
 
@@ -63,7 +63,7 @@ const give = () => attempt(async () => {
     // People answer an order by voice, and one of them may need help.
     for (const talk of receivers.value.map(String)) if (!floor.use(talk).listen) void floor.listen(talk, true)
     discard()
-  } catch (err) { refusal.value = explain(err) }
+  } catch (err) { refusal.value = explainOrder(err, groups.value) }
   await orders.refresh()
 })
 </script>

@@ -1,5 +1,9 @@
 import { i18n } from '../i18n'
 import { useMessages } from '../messages/store'
+import { siteOf } from '../record/find'
+import { useRecord } from '../record/store'
+import { useSession } from '../session/store'
+import { explain } from '../ui/fault'
 import { toast } from '../ui/toast'
 import { go } from '../ui/view'
 import { get, WireError } from '../wire/http'
@@ -18,4 +22,11 @@ export async function orderSitesInstead(refusal: unknown, groups: Num[], words: 
   messages.open(groups[0])
   go('messages')
   toast(i18n.global.t('order.to_sites'), 'warn')
+}
+
+/** Explains a refused order. Only a group that other sites have may have members whom this site doesn't know. */
+export function explainOrder(refusal: unknown, groups: Num[]): string {
+  const isOnlyOurs = (n: Num) => siteOf(n) === useSession().site?.number && !useRecord().shared.get(n)?.length
+  const isEmpty = refusal instanceof WireError && refusal.reason === 'nobody_there' && groups.every(isOnlyOurs)
+  return isEmpty ? i18n.global.t('order.empty') : explain(refusal)
 }

@@ -50,6 +50,7 @@ export const zh = {
     moved: '已把{who}从“{from}”调到“{to}”',
   },
   order: {
+    empty: '撤离令没有发出：该组是空的，没有其他成员。请改选通话组，或先添加成员',
     as_message: '【撤离令】{words}', to_sites: '该组没有成员，撤离令改用特急消息发往各站值班台，不鸣撤离信号。请在这里查看确认。',
     followed_elsewhere: '仅对同时属于 {groups} 的人，{at} 另有命令：{text}',
     followed_by_flash: '此后（{at}）{who} 向 {groups} 发来特急消息：{text}', flash_missed: '（这条没有发给 {others}）',
@@ -143,6 +144,7 @@ export const en: typeof zh = {
   },
   order: {
     as_message: 'Evacuation order: {words}',
+    empty: 'The order was not given: the group has no other members. Choose another group, or add members first',
     to_sites: 'The group has no members. Each site’s desk gets a flash message to confirm, without the signal.',
     followed_elsewhere: 'Only for those who are also in {groups}, ordered at {at}: {text}',
     followed_by_flash: 'A later flash message ({at}) of {who} to {groups}: {text}', flash_missed: '(not sent to {others})',

@@ -14,7 +14,7 @@ import { useSession } from '../../src/session/store'
 import { useLink } from '../../src/session/link'
 import * as asking from '../../src/ui/ask'
 import type { Incoming } from '../../src/wire/socket'
-import type { Me, Message, RollCall, RollEntry } from '../../src/wire/types'
+import type { Me, Message, RollCall, RollEntry, SiteInfo } from '../../src/wire/types'
 import { at, everyAt, show, showQueue } from './page'
 
 const order = (id: string, more: Partial<RollCall> = {}, entry: Partial<RollEntry> = {}): RollCall => ({
@@ -135,16 +135,19 @@ it("doesn't ask again in its message once it is confirmed on its list", async ()
   await vi.waitFor(() => expect(useMessages().mustSign(text)).toBe(false))
 })
 
-it('keeps the reason of a refused order in its form', async () => {
+it.each([
+  [1, '该组是空的'], [2, '本站看不到该组的其他成员'],
+])('keeps the reason of a refused order in its form, at site %i', async (number, reason) => {
   await loadPage()
   hide()
+  useSession().site = { number } as SiteInfo
   useSession().me!.rights = ['talk_anywhere']
   vi.spyOn(asking, 'ask').mockResolvedValue(true)
   const refusal = JSON.stringify({ error: { fault: 'conflict', reason: 'nobody_there' } })
   hide = show(OrderDialog, { to: [10001] })
   vi.stubGlobal('fetch', () => Promise.resolve(new Response(refusal, { status: 409 })))
   at('order').dispatchEvent(new Event('submit'))
-  await vi.waitFor(() => expect(at('order-refused').textContent).toContain('撤离令没有发出：本站看不到该组的其他成员'))
+  await vi.waitFor(() => expect(at('order-refused').textContent).toContain(`撤离令没有发出：${reason}`))
 })
 
 it("says first that an order can't reach a township that is cut off", async () => {
