@@ -184,3 +184,52 @@ func TestThePreviewShowsAndQuestionsDivisionCodes(t *testing.T) {
 		t.Errorf("a code that a spreadsheet has rounded: %+v", r)
 	}
 }
+
+func TestThePreviewQuestionsACodeThatDiffersFromItsOrganisations(t *testing.T) {
+	t.Parallel()
+	dave := login(t, addressBookSite(t), "dave")
+	const heads, mistyped = "姓名,单位,区划代码\n", "赵磊,松阳县/古市镇/上河村,331124010201\n"
+	const others = "张伟,松阳县/古市镇,331124100\n王芳,松阳县/古市镇/上河村,331124100201\n周明,松阳县/古市镇,331124\n"
+	check := func(rows, want string) {
+		t.Helper()
+		out := must[wire.ImportReply](t)(dave.Import(t.Context(), strings.NewReader(heads+rows), true))
+		if got := verdicts(out); got != want || out.Rows[0].Warnings[0].Value != "331124100201" {
+			t.Errorf("%s, want %s: %+v", got, want, out)
+		}
+	}
+	check(mistyped+others, "2 create division_differs, 3 create, 4 create, 5 create")
+	mustImport(t, dave, heads+others)
+	check(mistyped, "2 create division_differs")
+}
+
+func TestThePreviewSaysThatAPersonWasRevoked(t *testing.T) {
+	t.Parallel()
+	h := addressBookSite(t)
+	dave := login(t, h, "dave")
+	h.Do(command.UnitSet, state.Unit{Number: 13001, Name: "张伟", Org: "古市镇", Kind: state.PersonUnit, Revoked: true})
+	h.Do(command.ContactSet, state.Contact{Unit: 13001, Mobiles: []string{"13900000001"}})
+	list := fullList(",张伟,古市镇,,…1\n,张伟,西屏镇,,…2")
+	out := must[wire.ImportReply](t)(dave.Import(t.Context(), strings.NewReader(list), true))
+	if got := verdicts(out); got != "2 create was_revoked, 3 create" {
+		t.Error(got)
+	}
+}
+
+func TestAnImportAsksAboutNamesakesWhoseMobilesAreSwapped(t *testing.T) {
+	t.Parallel()
+	for answer, want := range []string{"12006 陈静 …2, 12007 陈静 …1", "12006 陈静 …1, 12007 陈静 …2"} {
+		h := addressBookSite(t)
+		dave := login(t, h, "dave")
+		mustImport(t, dave, fullList(",陈静,,,…1\n,陈静,,,…2"))
+		list := fullList("12006,陈静,,,…2\n12007,陈静,,,…1")
+		asked := importAnswering(t, h, dave, list, "")
+		if got := verdicts(asked); got != "2 refused person_unclear, 3 refused person_unclear" {
+			t.Fatal(got)
+		}
+		answers := fmt.Sprintf("%s:%d,%s:%d", asked.Rows[0].Question.ID, 12006+answer, asked.Rows[1].Question.ID,
+			12007-answer)
+		if done := importAnswering(t, h, dave, list, answers); !done.Applied || importedPeople(t, dave) != want {
+			t.Errorf("%s, want %s: %+v", importedPeople(t, dave), want, done)
+		}
+	}
+}
