@@ -1,14 +1,16 @@
 <script setup lang="ts">
 import { ref, toRef, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
 import { useDraft } from '../ui/draft'
-import { explain } from '../ui/fault'
-import { post } from '../wire/http'
+import { explain, explainKeyed } from '../ui/fault'
+import { post, WireError } from '../wire/http'
 import { newID } from '../wire/id'
 import type { DisclosedGroup } from '../wire/types'
 import { failures, writer } from './drafts'
 
 /** A partner's account writes in a group, or else to the duty room. The text stays until the site has accepted it. */
 const props = defineProps<{ group?: DisclosedGroup }>()
+const { t } = useI18n()
 const key = props.group?.id ?? 'direct'
 const [busy, exercise, failed] = [ref(false), ref(false), toRef(failures, key)]
 const [text, draft] = useDraft(`partner ${key}`, () => '')
@@ -24,7 +26,10 @@ async function write(): Promise<void> {
     })
     draft.clear()
     failed.value = ''
-  } catch (err) { failed.value = explain(err) }
+  } catch (err) {
+    const unanswered = err instanceof WireError && err.unanswered
+    failed.value = unanswered ? explainKeyed(err) : t('partners.unsent', { why: explain(err) })
+  }
   busy.value = false
 }
 </script>
@@ -42,5 +47,5 @@ async function write(): Promise<void> {
     <label v-if="group?.exercises"><input v-model="exercise" type="checkbox" />{{ $t('partners.is_exercise') }}</label>
     <button class="primary">{{ $t('partners.send') }}</button>
   </form>
-  <p v-if="failed" class="bad" role="alert">{{ $t('partners.unsent', { why: failed }) }}</p>
+  <p v-if="failed" class="bad" role="alert">{{ failed }}</p>
 </template>

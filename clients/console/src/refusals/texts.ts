@@ -15,6 +15,8 @@ export const zh = {
   reason: { ...outlets.zh.failure, ...textsOf(tables, 0) },
   refusal: {
     unknown: '原因不明，请刷新页面后重试', proxy: '服务器或其前面的代理没有正常答复（HTTP {status}）',
+    press_again: '服务器没有应答，不确定是否已发出。请再按一次，不会重复发送',
+    check_first: '服务器没有应答，不确定是否已发出。请先核实，再决定是否重发',
     with: '{text}（{facts}）', comma: '，',
     line: '第 {x} 行', step: '第 {x} 步', site: '站点 {x}', number: '号码 {x}', node: '节点 {x}', key: '配置项 {x}', value: '“{x}”',
     limit: '上限 {x}', unit: { KB: '{x} KB', MB: '{x} MB', days: '{x} 天', hours: '{x} 小时', minutes: '{x} 分钟' },
@@ -33,6 +35,8 @@ export const en: typeof zh = {
   refusal: {
     unknown: 'The cause is unknown to this page. Reload it and try again',
     proxy: 'The server, or a proxy before it, gave no proper answer (HTTP {status})',
+    press_again: 'The server did not answer, so it may or may not be sent. Press again: it is never sent twice',
+    check_first: 'The server did not answer, so it may or may not be sent. Check before you send it again',
     with: '{text} ({facts})', comma: ', ',
     line: 'line {x}', step: 'step {x}', site: 'site {x}', number: 'number {x}', node: 'node {x}', key: 'key {x}',
     value: '“{x}”',

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed, watch } from 'vue'
-import { attempt } from '../ui/fault'
+import { attempt, explainKeyed } from '../ui/fault'
 import { useDraft } from '../ui/draft'
 import { clock } from '../ui/time'
 import { post } from '../wire/http'
@@ -23,7 +23,7 @@ const add = () => attempt(async () => {
   draft.clear()
   moment.clear()
   emit('added')
-})
+}, explainKeyed)
 </script>
 
 <template>

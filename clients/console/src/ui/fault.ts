@@ -19,12 +19,17 @@ export function reasonText(reason: string, fault = ''): string {
 export function explain(err: unknown): string {
   const { t } = i18n.global
   if (!(err instanceof WireError)) return t('fault.broken')
+  if (err.repeat) return t(err.repeat === 'safe' ? 'refusal.press_again' : 'refusal.check_first')
   if (err.reason.startsWith('http_')) return t('refusal.proxy', { status: err.status })
   const text = reasonText(err.reason, err.fault)
   if (err.reason === 'radio_refused' && err.detail) return `${text} (${err.detail})` // only its maker knows these words
   if (isAboutFile(err) && /\bline \d/.test(err.detail)) return [text, ...mistakesIn(err.detail)].join(' · ')
   return withFacts(text, err.detail)
 }
+
+/** Like `explain`, for a form that keeps its request's key by itself. */
+export const explainKeyed = (err: unknown): string =>
+  (err instanceof WireError && err.unanswered ? i18n.global.t('refusal.press_again') : explain(err))
 
 /** An error's raw text, where explain can't tell all. It is English, so show it only in TechnicalDetail.vue. */
 export function technicalDetail(err: unknown): string {

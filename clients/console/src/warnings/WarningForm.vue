@@ -106,7 +106,7 @@ async function issue(): Promise<void> {
     const refused = err instanceof WireError && !err.transient
     // `key` is the request's ID. It stays while the outcome is unknown, so that a retry can't warn twice.
     if (refused) f.key = newID()
-    refusal.value = refused ? explain(err) : t('warnings.form.unanswered')
+    refusal.value = refused ? explain(err) : t('refusal.press_again')
   }
 }
 async function discard(): Promise<void> {

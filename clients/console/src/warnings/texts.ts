@@ -142,7 +142,7 @@ const warningsZh = {
     partners_left_out: '协同单位{names}不是组员，收不到这条的文字；如有需要，请在组里另发消息或电话通知。',
     partners_miss: '协同单位{names}不在线，现在收不到公开预警及其变更，请电话通知。',
     sites_below: '区域内的下级站点也会收到，并通知本站名单以外的人员。', only_here: '仅通知指定的人，不发往其他站点。',
-    unanswered: '服务器没有应答，不确定是否已发出。请再按一次发布，不会重复发送。', discard: '放弃',
+    discard: '放弃',
     discard_ask: '放弃已经填写的内容？',
   },
   lacks: {
@@ -437,7 +437,6 @@ const warningsEn: typeof warningsZh = {
     partners_miss: 'These partners are offline, and get no public warning or change now. Telephone them: {names}.',
     sites_below: 'Sites below in the area warn their own people.',
     only_here: 'It is only for the named people, and goes to no other site.',
-    unanswered: 'The server did not answer, so it may or may not be sent. Issue it again: it is never sent twice.',
     discard: 'Discard', discard_ask: 'Discard what you have written?',
   },
   lacks: {

@@ -6,7 +6,8 @@ export const RETRY_WITHIN_MS = 10 * 60_000
 
 /** The keys of the changes that the server hasn't answered, by their content. */
 type Unanswered = Map<string, { key: ID; at: number }>
-interface Act { before: Unanswered; unanswered: Unanswered }
+interface Control { isConnected?: boolean }
+interface Act { control: Control; before: Unanswered; unanswered: Unanswered; hasMade?: boolean }
 
 const running = new Set<Act>()
 const leftBy = new WeakMap<object, Unanswered>()
@@ -20,8 +21,8 @@ export function include<T>(work: T): T {
 }
 
 /** Runs a control's handler as one act. Returns a promise of the act's end, or nothing if it is over already. */
-export function perform(control: object, handler: () => unknown): Promise<void> | undefined {
-  const act: Act = { before: leftBy.get(control) ?? new Map() as Unanswered, unanswered: new Map() }
+export function perform(control: Control, handler: () => unknown): Promise<void> | undefined {
+  const act: Act = { control, before: leftBy.get(control) ?? new Map() as Unanswered, unanswered: new Map() }
   const [outer, work] = [started, [] as Promise<unknown>[]]
   let result: unknown
   running.add(act)
@@ -48,14 +49,29 @@ function takeKey(content: string): ID | undefined {
   return undefined
 }
 
-/** Sends a change under its Idempotency-Key. `mayRecur` says after which failures a retry must have the same key. */
-export function change<T>(
-  content: string, send: (key: ID) => Promise<T>, mayRecur: (err: unknown) => boolean,
-): Promise<T> {
+interface Rules {
+  /** Under another key, the same request would make a second thing. */
+  makesAnew: boolean
+  /** Says after which failures a retry must have the same key. */
+  mayRecur: (err: unknown) => boolean
+  /** Gets the failure of a press's change, and whether the same press again would do nothing twice. */
+  failed: (err: unknown, mayRepeat: boolean) => void
+}
+
+/** The keys go with their control, and a change that was answered would be made again. */
+const mayRepeat = (act: Act) => act.control.isConnected !== false && !act.hasMade
+
+/** Sends a change under its Idempotency-Key. */
+export function change<T>(content: string, send: (key: ID) => Promise<T>, rules: Rules): Promise<T> {
   // A browser can't tell which of the running acts has asked, so each of them keeps the key.
   const [acts, key] = [[...running], takeKey(content) ?? newID()]
-  return include(send(key).catch((err: unknown) => {
-    if (mayRecur(err)) for (const act of acts) act.unanswered.set(content, { key, at: Date.now() })
+  return include(send(key).then((answer) => {
+    if (rules.makesAnew) for (const act of acts) act.hasMade = true
+    return answer
+  }, (err: unknown) => {
+    const keepsKey = rules.makesAnew && rules.mayRecur(err)
+    if (keepsKey) for (const act of acts) act.unanswered.set(content, { key, at: Date.now() })
+    if (acts.length) rules.failed(err, acts.some(mayRepeat))
     throw err
   }))
 }

@@ -9,12 +9,18 @@ import type { List, Phrase } from './types'
 export class WireError extends Error {
   /** The refusal in both languages, if the server has worded it. */
   said?: Phrase
+  /** Set if this was a press's change, and no answer came. `safe`: pressing again can't do anything twice. */
+  repeat?: 'safe' | 'unsafe'
   constructor(readonly fault: string, readonly reason: string, readonly detail = '', readonly status = 0, readonly retryAfter = 0) {
     super(`${fault}: ${reason}${detail ? ': ' + detail : ''}`)
   }
   /** Whether the same request may succeed later without any change. */
   get transient(): boolean {
     return this.fault === 'busy' || this.fault === 'cut_off' || (this.fault === 'broken' && this.status !== 500)
+  }
+  /** Whether the server may have done what was asked, without our hearing of it. */
+  get unanswered(): boolean {
+    return ['unreachable', 'no_answer', 'http_502', 'http_504'].includes(this.reason) && this.transient
   }
 }
 
@@ -83,9 +89,13 @@ const stripControls = (_: string, value: unknown) =>
 function json<T>(method: string, path: string, body?: unknown, key?: string): Promise<T> {
   const sent = body === undefined ? undefined : JSON.stringify(body, stripControls)
   if (method === 'GET' || key) return exchange<T>(method, path, sent, key)
-  // Only a POST makes something anew. A refusal uses its key up.
-  const mayRecur = (err: unknown) => method === 'POST' && (!(err instanceof WireError) || err.transient)
-  return change(`${method} ${path} ${sent}`, (id) => exchange<T>(method, path, sent, id), mayRecur)
+  return change(`${method} ${path} ${sent}`, (id) => exchange<T>(method, path, sent, id), {
+    makesAnew: method === 'POST',
+    mayRecur: (err) => !(err instanceof WireError) || err.transient, // a refusal uses its key up
+    failed(err, mayRepeat) {
+      if (err instanceof WireError && err.unanswered && path !== '/login') err.repeat = mayRepeat ? 'safe' : 'unsafe'
+    },
+  })
 }
 
 async function exchange<T>(method: string, path: string, sent?: string, key?: string): Promise<T> {
@@ -95,7 +105,7 @@ async function exchange<T>(method: string, path: string, sent?: string, key?: st
   const byHTTP = () => send(method, path, sent, headers)
   const res = await (overSocket?.send({ method, path, body: sent, request: key }, byHTTP) ?? byHTTP())
   if (!res.ok) throw await errorOf(res)
-  const text = await res.text()
+  const text = await res.text().catch(() => { throw new WireError('cut_off', 'unreachable') })
   return (text ? JSON.parse(text) : undefined) as T
 }
 

@@ -8,10 +8,11 @@ import ChatComposer from '../../src/phone/chat/ChatComposer.vue'
 import { useCompose } from '../../src/phone/compose'
 import { useOutbox } from '../../src/phone/outbox/store'
 import LoginAlert from '../../src/security/LoginAlert.vue'
+import { explain } from '../../src/ui/fault'
 import { dropSecondPresses, once } from '../../src/ui/once'
 import { STILL_MS } from '../../src/ui/still'
-import { RETRY_WITHIN_MS } from '../../src/wire/act'
-import { post } from '../../src/wire/http'
+import { perform, RETRY_WITHIN_MS } from '../../src/wire/act'
+import { get, post } from '../../src/wire/http'
 import { at, show } from './page'
 import { sources } from './sources'
 
@@ -82,6 +83,23 @@ describe('an act', () => {
     hide = show({ render: () => [row(1), row(2)] })
     for (const b of document.querySelectorAll('button')) { b.click(); b.click() }
     expect(keys).toHaveLength(2)
+  })
+
+  it('says that a change without an answer may be made, and promises a safe retry only if it is one', async () => {
+    async function said(work: () => Promise<unknown>, isConnected = true): Promise<unknown> {
+      let text: unknown
+      await perform({ isConnected }, async () => { text = await work().catch(explain) })
+      return text
+    }
+    answer = lost
+    expect(await said(() => post('/orders'))).toMatch(/不确定是否已发出.*不会重复发送/)
+    expect(await said(() => post('/orders'), false)).toMatch(/不确定是否已发出.*请先核实/)
+    expect(await said(() => post('/login'))).toBe('连不上服务器')
+    expect(await post('/orders').catch(explain)).toBe('连不上服务器') // nobody has pressed anything
+    answer = async () => { answer = lost; return new Response('{}') }
+    expect(await said(() => post('/groups').then(() => post('/orders')))).toMatch(/请先核实/)
+    vi.stubGlobal('fetch', lost)
+    expect(await said(() => get('/orders'))).toBe('连不上服务器')
   })
 
   it('never holds up a call for help', () => {
