@@ -12,9 +12,15 @@ import { answerWords, statementOf, wordsOf } from './words'
 const props = defineProps<{ answers?: Answers; division?: string; path?: string }>()
 const held = ref<Statement[]>([])
 watch(() => props.answers, () => { held.value = [] })
-const enter = (said: Statement) => attempt(async () => {
-  if ((await post<{ held?: boolean }>(`${props.path}/answers`, said)).held) held.value.push(said)
-})
+const typed = ref('')
+async function enter(said: Statement): Promise<boolean> {
+  const path = props.path
+  const done = await attempt(async () => {
+    if ((await post<{ held?: boolean }>(`${path}/answers`, said)).held) held.value.push(said)
+  })
+  if (!done && path === props.path) typed.value ||= String(said.moved ?? '') // the form has emptied its field
+  return done
+}
 const form = ref<{ takeNumber: () => Statement | undefined }>()
 /** Sends the number that is still in the field, and returns whether none is left behind. */
 async function sendTyped(): Promise<boolean> {
@@ -25,7 +31,9 @@ defineExpose({ sendTyped })
 </script>
 
 <template>
-  <AnswerForm v-if="path" ref="form" :answers="answers" :waiting="held" :division="division" @say="enter">
+  <AnswerForm
+    v-if="path" ref="form" v-model="typed" :answers="answers" :waiting="held" :division="division" @say="enter"
+  >
     <button v-if="answers?.help?.value" type="button" @click="enter({ help: false })">{{ answerWords.helped }}</button>
   </AnswerForm>
   <div v-for="(a, kind) in answers" :key="kind" class="dim">

@@ -75,7 +75,8 @@ async function dial() {
   const privateMode = usesFloor ? { floor: true } : {}
   const mode = group.value ? { group: group.value } : privateMode
   const video = withVideo.value ? { video: true } : {}
-  if (!await attempt(() => calls.place({ ...target, ...mode, ...video }))) return
+  const dialled = text.value
+  if (!await attempt(() => calls.place({ ...target, ...mode, ...video })) || text.value !== dialled) return
   text.value = ''
   withVideo.value = false
 }

@@ -51,7 +51,7 @@ async function end() { if (await ask(t('conference.end_sure', { name: c.value.na
 /** Writes the typed decision into the minutes. */
 async function decide() {
   const text = decision.value.trim()
-  if (text && await act('decide', { text })) decision.value = ''
+  if (text && await act('decide', { text }) && decision.value.trim() === text) decision.value = ''
 }
 /**
  * Whether our camera or screen is shared with this conference. It may be shared with other groups as well.

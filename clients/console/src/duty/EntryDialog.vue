@@ -5,5 +5,7 @@ const emit = defineEmits<{ close: [] }>()
 </script>
 
 <template>
-  <Modal :title="$t('duty.write')" wide @close="emit('close')"><EntryLine focus @written="emit('close')" /></Modal>
+  <Modal :title="$t('duty.write')" wide @close="emit('close')">
+    <EntryLine focus @written="(all) => all && emit('close')" />
+  </Modal>
 </template>

@@ -3,18 +3,22 @@ import { computed, onMounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { markedTitle } from '../plans/marked'
 import { useDraft } from '../ui/draft'
-import { attempt } from '../ui/fault'
+import { attempt, explainKeyed } from '../ui/fault'
 import { offerFocus } from '../ui/focus'
 import { toast } from '../ui/toast'
 import type { ID } from '../wire/types'
 import { useDuty } from './store'
+import type { UnsavedEntry } from './unsaved'
+import { useUnsavedEntries } from './unsaved'
 
 /** Writes one line into the duty log. It can't be changed later, only corrected. */
 const props = defineProps<{ incident?: ID; corrects?: ID; focus?: boolean }>()
-const emit = defineEmits<{ written: [] }>()
+/** `all`: nothing typed is left, so the form may close. */
+const emit = defineEmits<{ written: [all: boolean] }>()
 const duty = useDuty()
 const { t } = useI18n()
-const [text, draft] = useDraft(() => `log ${props.corrects ?? props.incident ?? ''}`, () => '')
+const form = computed(() => `log ${props.corrects ?? props.incident ?? ''}`)
+const [text, draft] = useDraft(form, () => '')
 const chosen = ref<ID>()
 /** The position's current incident unless another one is chosen. A correction is filed with its entry. */
 const targetIncident = computed({
@@ -24,15 +28,27 @@ const targetIncident = computed({
 const input = ref<HTMLInputElement>()
 onMounted(() => { if (props.focus) offerFocus(input.value) })
 
-async function write() {
-  if (!text.value.trim()) return
+const unsaved = useUnsavedEntries()
+const own = computed(() => unsaved.all.filter((x) => x.form === form.value))
+const isInField = (entry: UnsavedEntry) => entry.text === text.value.trim()
+const isSending = (entry: UnsavedEntry) => unsaved.sending.has(entry.key)
+
+async function save(entry: UnsavedEntry): Promise<void> {
+  if (isSending(entry)) return
+  const [typed, key] = [isInField(entry) ? text.value : entry.text, entry.key]
   const done = await attempt(async () => {
-    const e = await duty.write(text.value.trim(), { incident: targetIncident.value || undefined, corrects: props.corrects })
+    const e = await unsaved.send(entry)
     if ('held' in e && e.held) toast(t('duty.held'), 'warn')
-  })
-  if (!done) return
-  draft.clear()
-  emit('written')
+  }, explainKeyed)
+  const wasRefused = entry.key !== key
+  if (wasRefused && isInField(entry)) unsaved.discard(entry) // the user corrects it there
+  if (done) emit('written', draft.clearSent(typed) && !own.value.length)
+}
+/** Returns no promise, so that the form takes the next entry while this one is on its way. */
+function write(): void {
+  const words = text.value.trim()
+  const incident = targetIncident.value || undefined
+  if (words) void save(unsaved.add({ form: form.value, text: words, incident, corrects: props.corrects }))
 }
 </script>
 
@@ -46,8 +62,20 @@ async function write() {
       <option value="">{{ $t('duty.no_incident') }}</option>
       <option v-for="x in duty.open" :key="x.id" :value="x.id">{{ markedTitle(x) }}</option>
     </select>
-    <button class="primary" data-testid="entry-save" :disabled="!text.trim()">{{ $t(corrects ? 'duty.correct' : 'duty.enter') }}</button>
+    <button
+      class="primary" data-testid="entry-save" :disabled="!text.trim()"
+      :aria-disabled="own.some((x) => isInField(x) && isSending(x)) || undefined"
+    >
+      {{ $t(corrects ? 'duty.correct' : 'duty.enter') }}
+    </button>
   </form>
+  <div v-for="x in own.filter((y) => !isInField(y))" :key="x.key" class="row noprint" data-testid="entry-unsaved">
+    <span class="grow warn">{{ $t(isSending(x) ? 'duty.saving' : 'duty.unsaved', { text: x.text }) }}</span>
+    <template v-if="!isSending(x)">
+      <button class="small" @click="save(x)">{{ $t('queue.retry') }}</button>
+      <button class="small" @click="unsaved.discard(x)">{{ $t('queue.discard') }}</button>
+    </template>
+  </div>
 </template>
 
 <style scoped>form { flex-wrap: nowrap; } select { max-width: 12rem; }</style>

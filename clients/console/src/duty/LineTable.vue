@@ -30,7 +30,10 @@ const correcting = ref<ID>()
       <tr :class="l.kind" :data-testid="`line-${l.thing?.key ?? l.id}`">
         <td>{{ stamp(l.at) }}</td><td>{{ kindName(l.kind) }}</td>
         <td><b v-if="l.entry?.corrects">{{ $t('duty.correction') }}</b><s v-if="l.struck">{{ l.text }}</s><template v-else>{{ l.text }}</template>
-          <EntryLine v-if="correcting === l.entry?.id && l.entry" :corrects="l.entry.id" focus @written="correcting = undefined; emit('changed')" /></td>
+          <EntryLine
+            v-if="correcting === l.entry?.id && l.entry" :corrects="l.entry.id" focus
+            @written="(all) => { if (all) correcting = undefined; emit('changed') }"
+          /></td>
         <td>{{ l.by }}</td>
         <td class="noprint acts">
           <button

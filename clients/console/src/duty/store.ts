@@ -106,8 +106,8 @@ export const useDuty = defineStore('duty', () => {
     const desk = session.position
     if (desk && session.me) session.me.position = await put<Position>(`/positions/${desk.number}/incident`, { incident: incident ?? '' })
   }
-  const write = (text: string, more: { incident?: ID; corrects?: ID } = {}) =>
-    post<Entry | Held>('/entries', { text, ...more })
+  const write = (text: string, more: { incident?: ID; corrects?: ID } = {}, key?: ID) =>
+    post<Entry | Held>('/entries', { text, ...more }, key)
 
   return { incidents, changes, opening, shown, choosing, writing, reads, writes, open, current, under, start, file, unfile, change, workOn, write }
 })

@@ -1,6 +1,7 @@
 // Texts of the duty log and of incidents.
 export const zh = {
   duty: {
+    saving: '正在记录：{text}', unsaved: '未确认已记下：{text}',
     unanswered: '对方未接', incident: '事件', incidents: '事件', open: '新建事件', open_from: '新建事件',
     title: '事件名称', title_hint: '如：张村桥梁垮塌', place: '地点', level: '等级', level_0: '未定级',
     level_1: '特别重大', level_2: '重大', level_3: '较大', level_4: '一般', state_open: '处置中',
@@ -50,6 +51,7 @@ export const zh = {
 
 export const en: typeof zh = {
   duty: {
+    saving: 'Saving: {text}', unsaved: 'Not confirmed as saved: {text}',
     unanswered: 'not answered', incident: 'Incident', incidents: 'Incidents', open: 'New incident',
     open_from: 'New incident', title: 'Title', title_hint: 'Bridge down at Zhangcun', place: 'Place', level: 'Level',
     level_0: 'not rated', level_1: 'I', level_2: 'II', level_3: 'III', level_4: 'IV', state_open: 'open',

@@ -23,14 +23,15 @@ const waiting = computed(() => outbox.items
 /** Sends the number that is in the field, and returns whether none is left behind. */
 async function send(): Promise<boolean> {
   if (!typed.value.trim()) return true
-  const moved = peopleIn(typed.value)
+  const sent = typed.value
+  const moved = peopleIn(sent)
   if (moved === undefined) {
     field.value?.setCustomValidity(w.value.digits)
     field.value?.reportValidity()
     return false
   }
   await outbox.write({ kind: 'head_count', order: props.order, moved })
-  typed.value = ''
+  if (typed.value === sent) typed.value = ''
   return true
 }
 defineExpose({ send })

@@ -92,7 +92,7 @@ const save = () => saveTable(`${t('duty.log')} ${props.position.name} ${day(from
       <button v-if="session.has('export')" data-testid="log-export" @click="save"><Icon name="down" /> {{ $t('duty.table') }}</button>
       <button data-testid="log-print" @click="print"><Icon name="print" /> {{ $t('ui.print') }}</button>
     </div>
-    <EntryLine v-if="duty.writes" @written="load" />
+    <EntryLine v-if="duty.writes" @written="load()" />
     <p v-if="stale && readAt" class="warn" role="status">{{ $t('duty.log_stale', { at: clock(readAt) }) }}</p>
     <LineTable :lines="shown" @changed="load" />
     <div v-if="duty.writes && !to" data-testid="log-open"><OpenMatters /></div>

@@ -13,15 +13,17 @@ const props = defineProps<{ timeline: ID; player: Player }>()
 const emit = defineEmits<{ added: [] }>()
 const [text, draft] = useDraft(`mark ${props.timeline}`, () => '')
 const [begun, moment] = useDraft<{ at: number; key: ID } | undefined>(`mark's moment ${props.timeline}`, () => undefined)
+const begin = () => ({ at: Math.ceil(props.player.at.value), key: newID() })
 watch(text, (now) => {
-  begun.value = now ? begun.value ?? { at: Math.ceil(props.player.at.value), key: newID() } : undefined
+  begun.value = now ? begun.value ?? begin() : undefined
 }, { flush: 'sync' })
 const time = computed(() => clock(begun.value?.at ?? Math.floor(props.player.at.value / 1000) * 1000))
 const add = () => attempt(async () => {
   if (!begun.value || !text.value.trim()) return
-  await post(`/timelines/${props.timeline}/marks`, { at: begun.value.at, text: text.value }, begun.value.key)
-  draft.clear()
-  moment.clear()
+  const sent = text.value
+  await post(`/timelines/${props.timeline}/marks`, { at: begun.value.at, text: sent }, begun.value.key)
+  if (draft.clearSent(sent)) moment.clear()
+  else begun.value = begin() // the next note is already in the field
   emit('added')
 }, explainKeyed)
 </script>

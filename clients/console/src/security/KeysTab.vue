@@ -35,7 +35,7 @@ async function create() {
   await attempt(async () => {
     const request = { ...form, rights_only: !inGroups.value && !form.encoder, expires: fromField(until.value) }
     fresh.value = await post<ProgramKeyReply>('/keys', request)
-    form.name = ''
+    if (form.name === request.name) form.name = ''
   })
   await load()
 }

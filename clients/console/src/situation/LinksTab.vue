@@ -30,12 +30,13 @@ const shows = (l: SituationLink) =>
 const expiresAt = computed(() => (until.value ? fromField(until.value) : undefined))
 
 async function create() {
+  const sent = name.value
   await attempt(async () => {
     const made = await post<SituationLinkReply>('/situation/links', {
       name: name.value.trim(), ...allowed, ...(expiresAt.value ? { expires: expiresAt.value } : {}),
     })
     fresh.value = { name: made.link.name, url: `${location.origin}/situation.html#${made.secret}` }
-    name.value = until.value = ''
+    if (name.value === sent) name.value = until.value = ''
   })
   await load()
 }

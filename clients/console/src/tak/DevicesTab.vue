@@ -38,7 +38,7 @@ const create = () => attempt(async () => {
   const { name, owner, unit } = form
   const whose = { person: { unit }, feed: { feed: true } }[owner] ?? { partner: owner }
   fresh.value = { ...await post<TAKPackage>('/tak/devices', { name, ...whose }), name }
-  form.name = ''
+  if (form.name === name) form.name = ''
   download()
   await load()
 })

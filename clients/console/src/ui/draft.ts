@@ -12,6 +12,8 @@ export interface Draft {
   clashes: boolean
   /** Deletes the draft and resets the form. It also works after the form has closed. */
   clear: () => void
+  /** Like `clear`, but keeps what the user has typed since `sent` was sent. Returns whether the form is empty now. */
+  clearSent: (sent: unknown) => boolean
 }
 
 type Fields = Record<string, unknown>
@@ -44,7 +46,7 @@ function replace(content: Ref<unknown>, by: unknown): void {
 export function useDraft<T>(name: MaybeRefOrGetter<string>, start: () => T, edits = false): [Ref<T>, Draft] {
   const drafts = useDrafts()
   const content = ref() as Ref<T>
-  const draft = reactive({ changed: false, restored: false, clashes: false, clear })
+  const draft = reactive({ changed: false, restored: false, clashes: false, clear, clearSent })
   const stored = () => drafts.texts.get(toValue(name))
   /** The untouched form, and the stored text that `content` shows. */
   let base: unknown
@@ -75,6 +77,12 @@ export function useDraft<T>(name: MaybeRefOrGetter<string>, start: () => T, edit
   function clear(): void {
     drafts.put(toValue(name))
     load()
+  }
+  function clearSent(sent: unknown): boolean {
+    const text = stored() // `content` is stale once the form has closed
+    if (text && !same((JSON.parse(text) as Stored).value, sent)) return false
+    clear()
+    return true
   }
 
   load()

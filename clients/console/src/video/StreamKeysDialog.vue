@@ -25,8 +25,9 @@ const load = () => attempt(async () => { keys.value = await all<StreamKey>('/vid
 onMounted(load)
 const add = () => attempt(async () => {
   await attempt(async () => {
+    const sent = name.value
     fresh.value = await post<StreamKeyReply>('/video/keys', { name: name.value.trim(), groups: groups.value })
-    name.value = ''
+    if (name.value === sent) name.value = ''
   })
   await load()
 })

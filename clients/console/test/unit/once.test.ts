@@ -59,7 +59,8 @@ describe('an act', () => {
   })
 
   it('keeps its key for a retry, but not for other words, after a refusal, or much later', async () => {
-    hide = show(EntryLine)
+    const onSubmit = once(() => post('/entries', { text: field().value }).catch(() => undefined))
+    hide = show({ render: () => h('form', { onSubmit }, [h('input'), h('button', { 'data-testid': 'entry-save' })]) })
     async function write(text: string, reply: typeof answer): Promise<void> {
       answer = reply
       await type(text)
@@ -121,6 +122,38 @@ describe('an act', () => {
   it('has no button or form that the template compiler doesn\'t see', () => {
     const byHand = /\b(h|createElement)\('(button|form)'|(addEventListener|useEvent)\('submit'/
     expect(sources('src').filter((file) => byHand.test(readFileSync(file, 'utf8')))).toEqual([])
+  })
+})
+
+describe('the duty log', () => {
+  let replies: ((r: Response | Promise<Response>) => void)[]
+  const written = vi.fn()
+  beforeEach(async () => {
+    replies = []
+    written.mockClear()
+    answer = () => new Promise((resolve) => { replies.push(resolve) })
+    hide = show(EntryLine, { onWritten: written })
+    await type('慢一')
+    await submit()
+    await type('慢二')
+  })
+
+  it('keeps what was typed while an entry was on its way', async () => {
+    replies[0](new Response('{}'))
+    await vi.waitFor(() => expect(written).toHaveBeenCalledWith(false))
+    expect(field().value).toBe('慢二')
+  })
+  it('takes the next entry at once, and keeps the first for a retry if its answer is lost', async () => {
+    await submit()
+    replies[0](lost())
+    replies[1](new Response('{}'))
+    await vi.waitFor(() => expect(field().value).toBe(''))
+    expect(at('entry-unsaved').textContent).toContain('未确认已记下：慢一')
+    at('entry-unsaved').querySelector('button')!.click()
+    await settled()
+    replies[2](new Response('{}'))
+    await vi.waitFor(() => expect(written.mock.calls).toEqual([[false], [true]]))
+    expect(keys.map((key) => keys.indexOf(key))).toEqual([0, 1, 0])
   })
 })
 
