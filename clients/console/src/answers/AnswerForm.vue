@@ -41,7 +41,7 @@ defineExpose({ takeNumber })
         {{ w.at_post }}
       </button>
       <button type="button" @click="say({ at_post: false })">{{ w.away }}</button>
-      <button type="button" class="danger" data-testid="answer-help" data-always @click="say({ help: true })">
+      <button type="button" class="danger" data-testid="answer-help" data-always="help" @click="say({ help: true })">
         {{ w.help }}
       </button>
       <slot />

@@ -69,7 +69,8 @@ onBeforeUnmount(up)
 <template>
   <div class="wrap">
     <button
-      class="emergency" data-testid="emergency" data-hold :class="{ holding: progress > 0 }" @pointerdown.prevent="down"
+      class="emergency" data-testid="emergency" data-hold="emergency" :class="{ holding: progress > 0 }"
+      @pointerdown.prevent="down"
       @pointerup="up" @pointercancel="up" @lostpointercapture="up" @blur="up" @keydown="onKeydown" @keyup="onKeyup" @contextmenu.prevent
     >
       <span class="fill" :style="{ width: `${progress * 100}%` }" aria-hidden="true"></span>

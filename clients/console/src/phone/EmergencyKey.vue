@@ -16,7 +16,8 @@ onBeforeUnmount(emergency.up)
 
 <template>
   <button
-    class="sos" data-testid="emergency" data-hold :aria-label="`${words.alarm.name}，${words.alarm.hold}`" @pointerdown.prevent="down" @pointerup="emergency.up"
+    class="sos" data-testid="emergency" data-hold="emergency" :aria-label="`${words.alarm.name}，${words.alarm.hold}`"
+    @pointerdown.prevent="down" @pointerup="emergency.up"
     @pointercancel="emergency.up" @lostpointercapture="emergency.up" @contextmenu.prevent
   >
     <span class="fill" :style="{ height: `${emergency.part * 100}%` }" aria-hidden="true"></span>

@@ -44,7 +44,7 @@ async function choose(activity: Activity) {
     <button
       v-for="a in activities" :key="a" role="radio" :aria-checked="!unsent && a === atSite"
       :class="[a, { unsent: a === unsent }]" :data-testid="`status-${a}`"
-      :data-always="a === 'needs_support' || undefined" @click="choose(a)"
+      :data-always="a === 'needs_support' ? 'help' : undefined" @click="choose(a)"
     >
       {{ words.status[a] }}<small v-if="a === unsent">{{ words.box.title }}</small>
     </button>

@@ -6,6 +6,10 @@ import { PAUSED_ATTRIBUTE, STILL_MS } from './still'
 
 /** Controls on which every press counts: talk keys, calls for help, and keys that are pressed in a row. */
 const ALWAYS = '[data-hold], [data-always]'
+const TALK_KEY = '[data-hold]:not([data-hold=emergency])'
+const HELP_KEY = '[data-always=help]'
+/** A finger that stays down for this long isn't tapping. */
+export const HOLD_MS = 300
 /** A second tap within this distance was aimed at the same thing. */
 const SAME_SPOT_PX = 16
 
@@ -63,9 +67,32 @@ function pauseUnder(host: Window, tap: MouseEvent): void {
   }, STILL_MS)
 }
 
+/** Passes a press on to a talk key only once it has proved to be a hold. */
+function awaitHold(host: Window, key: Element, press: PointerEvent): void {
+  press.preventDefault()
+  press.stopImmediatePropagation()
+  const { pointerId, pointerType, button } = press
+  const listeners = new Listeners({ capture: true })
+  const timer = host.setTimeout(() => {
+    listeners.remove()
+    if (key.isConnected) key.dispatchEvent(new PointerEvent('pointerdown', { pointerId, pointerType, button }))
+  }, HOLD_MS)
+  const end = (e: PointerEvent) => {
+    if (e.pointerId !== pointerId || (e.type === 'pointerleave' && e.target !== key)) return
+    host.clearTimeout(timer)
+    listeners.remove()
+  }
+  for (const type of ['pointerup', 'pointercancel', 'pointerleave'] as const) listeners.add(host, type, end)
+}
+
+const covers = (r: DOMRect, e: MouseEvent) =>
+  e.clientX >= r.left && e.clientX <= r.right && e.clientY >= r.top && e.clientY <= r.bottom
+
 /** Drops the second half of a double click, tap or Enter, whatever has taken the first half's place. */
 export function dropSecondPresses(host: Window): () => void {
   let first: MouseEvent | undefined
+  /** The button that `first` has pressed, and where it was. */
+  let pressed: { button: Element; place: DOMRect } | undefined
   let firstEnter: KeyboardEvent | undefined
   let byFinger = false
   const follows = (e: Event, earlier: Event) => e.timeStamp - earlier.timeStamp < STILL_MS
@@ -74,16 +101,26 @@ export function dropSecondPresses(host: Window): () => void {
     && (byFinger ? Math.hypot(e.clientX - earlier.clientX, e.clientY - earlier.clientY) < SAME_SPOT_PX : e.detail > 1)
 
   const listeners = new Listeners({ capture: true })
-  listeners.add(host, 'pointerdown', (e) => { byFinger = e.pointerType !== 'mouse' })
+  listeners.add(host, 'pointerdown', (e) => {
+    if (!e.bubbles) return // `awaitHold` has passed it on
+    byFinger = e.pointerType !== 'mouse'
+    // A talk key acts before there is a click, and may lie where the first tap's button was.
+    const key = within(e.target, TALK_KEY)
+    if (key && first && pressed && follows(e, first) && covers(pressed.place, e)) awaitHold(host, key, e)
+  })
   listeners.add(host, 'input', () => { firstEnter = undefined })
   listeners.add(host, 'click', (e) => {
-    if (!e.detail || within(e.target, ALWAYS)) return // the keyboard's and scripts' clicks have no count
-    if (first && isDouble(e, first)) {
+    const help = within(e.target, HELP_KEY)
+    if (!e.detail || (!help && within(e.target, ALWAYS))) return // the keyboard's and scripts' clicks have no count
+    // A call for help is dropped only if the same key has just made it.
+    if (first && (help ? help === pressed?.button && follows(e, first) : isDouble(e, first))) {
       e.preventDefault()
       e.stopImmediatePropagation()
       return
     }
-    first = within(e.target, 'button') ? e : undefined
+    const button = within(e.target, 'button')
+    first = button ? e : undefined
+    pressed = button ? { button, place: button.getBoundingClientRect() } : undefined
     if (first && byFinger) pauseUnder(host, e)
   })
   listeners.add(host, 'keydown', (e) => {

@@ -9,7 +9,7 @@ import { useCompose } from '../../src/phone/compose'
 import { useOutbox } from '../../src/phone/outbox/store'
 import LoginAlert from '../../src/security/LoginAlert.vue'
 import { explain } from '../../src/ui/fault'
-import { dropSecondPresses, once } from '../../src/ui/once'
+import { dropSecondPresses, HOLD_MS, once } from '../../src/ui/once'
 import { STILL_MS } from '../../src/ui/still'
 import { perform, RETRY_WITHIN_MS } from '../../src/wire/act'
 import { get, post } from '../../src/wire/http'
@@ -160,7 +160,8 @@ describe('the duty log', () => {
 describe('a second press', () => {
   beforeEach(() => {
     document.body.innerHTML = '<button data-testid="a"></button><button data-testid="b"></button>'
-      + '<button data-testid="talk" data-hold></button><button data-testid="help" data-always></button>'
+      + '<button data-testid="talk" data-hold></button><button data-testid="help" data-always="help"></button>'
+      + '<button data-testid="sos" data-hold="emergency"></button>'
     hide = dropSecondPresses(window)
   })
   const passes = (id: string, timeStamp: number, e: Event) =>
@@ -181,6 +182,26 @@ describe('a second press', () => {
   })
   it('counts on the talk key and on a call for help', () => {
     expect([click('a', 0, 1), click('talk', 100, 2), click('help', 200, 3)]).toEqual([true, true, true])
+  })
+  it('adds nothing to a call for help by the same key', () => {
+    expect([0, 200, STILL_MS].map((ms) => click('help', ms, 1, 'touch', ms))).toEqual([true, false, true])
+  })
+  it('talks on a key that has taken the first one\'s place only if it is held', () => {
+    const down = vi.fn()
+    for (const id of ['talk', 'sos']) at(id).addEventListener('pointerdown', () => down(id))
+    const finger = (type: string, id: string, ms: number, clientX = 0) =>
+      passes(id, ms, new PointerEvent(type, { ...init, pointerType: 'touch', clientX }))
+    click('a', 0, 1, 'touch')
+    finger('pointerdown', 'talk', 120)
+    finger('pointerup', 'talk', 180)
+    vi.advanceTimersByTime(HOLD_MS)
+    finger('pointerdown', 'talk', 250)
+    expect(down).not.toHaveBeenCalled()
+    vi.advanceTimersByTime(HOLD_MS)
+    finger('pointerdown', 'sos', 260)
+    finger('pointerdown', 'talk', 270, 60) // beside the first button
+    finger('pointerdown', 'talk', STILL_MS)
+    expect(down.mock.calls.flat()).toEqual(['talk', 'sos', 'talk', 'talk'])
   })
   it('of Enter is dropped, unless something was typed in between', () => {
     const enter = (ms: number, repeat = false) => passes('a', ms, new KeyboardEvent('keydown', { ...init, key: 'Enter', repeat }))
