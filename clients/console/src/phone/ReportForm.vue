@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, onBeforeUnmount, ref, watch } from 'vue'
 import { supplies, supplyStates } from '../reports/supplies'
+import { severeExceedsInjured } from '../reports/typed'
 import { spoken } from './compose'
 import { usePlace } from './place'
 import { MOST_PHOTOS, useReporting } from './reporting'
@@ -26,8 +27,16 @@ function onPhotosChosen(e: Event) {
  * Discards a follow-up, which has a thread. A first report keeps its text and returns to the choice of kind.
  */
 const back = () => { if (draft.thread) void reporting.clear(); else draft.kind = '' }
+/** Figures that contradict each other are questioned once, as on the desk. */
+const question = ref('')
+watch(() => reporting.counted, () => { question.value = '' })
+async function send(): Promise<void> {
+  const { counts } = reporting.counted
+  if (question.value || !severeExceedsInjured(counts)) await reporting.send()
+  else question.value = words.value.report.severe_exceeds(counts.severe, counts.injured)
+}
 const sendLabel = computed(() => {
-  if (reporting.ready) return words.value.report.send
+  if (reporting.ready) return words.value.report[question.value ? 'send_anyway' : 'send']
   return reporting.counted.bad.length ? words.value.report.bad_count : words.value.report.needs_place
 })
 </script>
@@ -67,16 +76,23 @@ const sendLabel = computed(() => {
       </label>
     </div>
     <div class="counts two">
-      <label v-for="k in reporting.kind.details" :key="k"><small>{{ w.detail[k] ?? k }}</small><input v-model="draft.details[k]" maxlength="40" /></label>
+      <label v-for="k in reporting.kind.details" :key="k">
+        <small>{{ w.detail[k] ?? k }}</small>
+        <input
+          v-model="draft.details[k]" maxlength="40"
+          :placeholder="draft.earlierDetails?.[k] && `${w.field.still} ${draft.earlierDetails[k]}`"
+        />
+      </label>
       <label v-if="!draft.thread" class="whole"><small>{{ w.field.occurred }}</small><input v-model="draft.occurred" type="datetime-local" /></label>
     </div>
     <label v-if="draft.thread"><input v-model="draft.stage" type="checkbox" true-value="final" false-value="follow_up" />{{ words.report.final }}</label>
     <footer>
+      <p v-if="question" class="bad" role="alert" data-testid="report-question">{{ question }}</p>
       <p v-if="reporting.full" class="bad" role="alert">{{ words.write.full }}</p>
       <label v-if="previews.length < MOST_PHOTOS" class="button">
         {{ words.report.photo(previews.length) }}<input type="file" accept="image/*" multiple data-testid="report-photos" @change="onPhotosChosen" />
       </label>
-      <button class="primary" data-testid="report-send" :disabled="!reporting.ready" @click="reporting.send()">
+      <button class="primary" data-testid="report-send" :disabled="!reporting.ready" @click="send">
         {{ sendLabel }}
       </button>
     </footer>

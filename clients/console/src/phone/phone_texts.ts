@@ -149,6 +149,8 @@ export const zh = {
   report: {
     choose: '报告新的灾情：发生了什么？', other_kind: '换类别', place: '地点，如：岩坦镇山早村', here: (p: string) => `附上我的位置 ${p}`, nowhere: '没有定位，请写明地点',
     text: '现场情况、需要什么支援', final: '处置已结束，作为终报', photo: (n: number) => (n ? `照片 ${n} 张 ＋` : '＋ 照片'), send: '发送报告', needs_place: '请先填地点',
+    severe_exceeds: (severe: number, injured: number) => `重伤 ${severe} 人多于受伤 ${injured} 人，而受伤人数应包含重伤。`,
+    send_anyway: '仍按此发送',
     bad_count: '人数请填整数', arrived: '已送达，等待接手', received: (name: string) => `${name} 已接手`, earlier: '更早的报告…', exercise: '【演练】',
     photos_wait: (n: number) => `${n} 张照片待发送`, photos_lost: '手机存储已满：报告已保存，部分照片没有保存。',
   },
@@ -383,6 +385,8 @@ export const en: typeof zh = {
     choose: 'New incident: what has happened?', other_kind: 'Other kind', place: 'Place', here: (p) => `Add my location ${p}`,
     nowhere: 'No location: name the place', text: 'What you see, what you need', final: 'It is over: final report',
     photo: (n) => (n ? `${counted(n, 'photo')} +` : '+ Photo'), send: 'Send report',
+    severe_exceeds: (severe, injured) => `Seriously injured: ${severe}. Injured, which includes them: only ${injured}.`,
+    send_anyway: 'Send all the same',
     needs_place: 'Name the place', bad_count: 'Counts are numbers', arrived: 'arrived, not taken over yet', received: (name) => `taken over by ${name}`,
     earlier: 'Earlier reports…', exercise: '[Exercise] ', photos_lost: 'The phone is full: the report is kept, but not all its photos.',
     photos_wait: (n) => `${counted(n, 'photo')} waiting`,

@@ -1,7 +1,7 @@
 import { defineStore } from 'pinia'
 import { computed, ref, shallowRef } from 'vue'
 import { isProvisional } from '../record/provisional'
-import { countsOf, filled } from '../reports/typed'
+import { countsOf, filled, keptDetails } from '../reports/typed'
 import { useLink } from '../session/link'
 import { visible } from '../input/text'
 import { useDraft } from '../ui/draft'
@@ -28,9 +28,11 @@ interface Draft {
   counts: Texts; supplies: Texts; details: Texts
   /** The figures of the report that a follow-up continues. A draft of release 0.4 has none. */
   earlier?: Record<string, number>
+  earlierDetails?: Texts
 }
 const emptyDraft = (): Draft => ({
   stage: 'first', kind: '', place: '', occurred: '', text: '', here: true, counts: {}, supplies: {}, details: {}, earlier: {},
+  earlierDetails: {},
 })
 
 /**
@@ -98,7 +100,7 @@ export const useReporting = defineStore('reporting', () => {
     const counts = Object.fromEntries(Object.entries(f.counts ?? {}).map(([k, n]) => [k, String(n)]))
     Object.assign(draft, emptyDraft(), {
       thread, stage: 'follow_up', kind: f.kind, place: f.place ?? '', here: !f.place, counts, supplies: { ...f.supplies }, details: { ...f.details },
-      earlier: { ...f.counts },
+      earlier: { ...f.counts }, earlierDetails: keptDetails(f.details),
     })
   }
   async function clear(): Promise<void> { kept.clear(); await setPhotos([]) }
@@ -109,7 +111,8 @@ export const useReporting = defineStore('reporting', () => {
     return {
       kind: draft.kind, title: [...where].slice(0, 30).join('') + kind.value.name, place: where || undefined, lat: fix?.lat, lon: fix?.lon,
       occurred: fromField(draft.occurred), text: draft.text.trim(), counts: counted.value.counts,
-      supplies: kind.value.supplies ? filled(draft.supplies) : {}, details: pickFilled(kind.value.details, draft.details),
+      supplies: kind.value.supplies ? filled(draft.supplies) : {},
+      details: { ...draft.earlierDetails, ...pickFilled(kind.value.details, draft.details) },
     }
   }
   /** Queues the text, then each photo separately, so that photos don't delay it. True if the text was stored. */

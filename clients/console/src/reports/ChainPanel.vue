@@ -108,7 +108,7 @@ async function merge(other: ReportChain): Promise<void> {
         </button>
         <template v-if="!draft">
           <button v-if="!chain?.final || open" :class="{ primary: due?.what !== 'phone' && !chain?.final }" data-testid="report-write" @click="editing = {}">
-            {{ $t('reports.write', { stage: stageWord(nextStage(chain)) }) }}
+            {{ chain?.final ? $t('reports.after_final') : $t('reports.write', { stage: stageWord(nextStage(chain)) }) }}
           </button>
           <button v-if="chain?.sent && !chain.final" data-testid="report-final" @click="editing = { final: true }">
             {{ $t('reports.write', { stage: stageWord({ stage: 'final' }) }) }}

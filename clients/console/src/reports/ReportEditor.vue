@@ -18,7 +18,7 @@ import FieldNews from './FieldNews.vue'
 import { dueOf, higherLevel, nextStage, prefilled, urgency } from './next'
 import ReportPhoto from './ReportPhoto.vue'
 import { useReports } from './store'
-import { countsOf, filled } from './typed'
+import { countsOf, filled, keptDetails } from './typed'
 import { supplies, supplyStates } from './supplies'
 import { countdown, stageWord, word } from './words'
 
@@ -46,7 +46,8 @@ const kind = computed(() => reports.kinds.find((k) => k.code === fields.kind))
 const asked = computed(() => kind.value ?? reports.kinds.find((k) => k.code === 'OTHER'))
 /** The fields that the kind asks for, plus any that have a value, so that no hidden figure is sent. */
 const visibleKeys = (keys: string[] | undefined, values: Record<string, string>) => [...new Set([...(keys ?? []), ...Object.keys(filled(values))])]
-const earlier = (props.of && prefilled(props.of).counts) ?? {}
+const known = props.of && prefilled(props.of)
+const [earlier, earlierDetails] = [known?.counts ?? {}, keptDetails(known?.details)]
 const counted = computed(() => countsOf(fields.counts, earlier))
 const ifEmpty = (key: string) => (key in earlier ? `${word('field', 'still')} ${earlier[key]}` : word('field', 'unknown'))
 const suggestedLevel = computed(() => higherLevel(counted.value.counts, fields.level))
@@ -78,7 +79,8 @@ function form(): ReportForm {
     kind: fields.kind, title: visible(fields.title), level: fields.level || undefined, place: line(fields.place), division: fields.division, ...position.value,
     occurred: time(fields.occurred, initial.occurred), learned: time(fields.learned, initial.learned),
     source: line(fields.source), contact: line(fields.contact),
-    counts: counted.value.counts, supplies: filled(fields.supplies), details: filled(fields.details), photos: fields.photos,
+    counts: counted.value.counts, supplies: filled(fields.supplies), photos: fields.photos,
+    details: { ...earlierDetails, ...filled(fields.details) },
     text: fields.text?.trim(), measures: fields.measures?.trim(), trend: fields.trend?.trim(), requests: fields.requests?.trim(),
   }
 }
@@ -171,8 +173,12 @@ async function attach(e: Event) {
         <textarea v-model="fields[k]" :rows="k === 'text' || k === 'measures' ? 3 : 1" maxlength="2700" :data-testid="`report-${k}`"></textarea>
       </label>
       <div class="all details">
-        <label v-for="k in visibleKeys(asked?.details, fields.details)" :key="k" class="field">
-          <span>{{ word('detail', k) }}</span><input v-model="fields.details[k]" maxlength="40" />
+        <label v-for="k in visibleKeys(asked?.details, { ...fields.details, ...earlierDetails })" :key="k" class="field">
+          <span>{{ word('detail', k) }}</span>
+          <input
+            v-model="fields.details[k]" maxlength="40"
+            :placeholder="earlierDetails[k] && `${word('field', 'still')} ${earlierDetails[k]}`"
+          />
         </label>
         <label class="field"><span>{{ word('field', 'source') }}</span><input v-model="fields.source" maxlength="40" /></label>
         <label class="field"><span>{{ word('field', 'contact') }}</span><input v-model="fields.contact" maxlength="40" /></label>

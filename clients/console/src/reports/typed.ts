@@ -29,6 +29,13 @@ export function timesOf(text: string): string[] | undefined {
   return [...new Set(found.map((f) => `${f![1].padStart(2, '0')}:${f![2] ?? '00'}`))].sort()
 }
 
+/** The details that count people. They are typed as texts. */
+const COUNTED_DETAILS = ['to_move', 'cases', 'crowd']
+
+/** The earlier details that an empty field keeps, as it does with every other count. */
+export const keptDetails = (earlier: Record<string, string> = {}): Record<string, string> =>
+  filled(Object.fromEntries(COUNTED_DETAILS.map((key) => [key, earlier[key] ?? ''])))
+
 /** Leaves out the entries without a text. */
 export const filled = (texts: Record<string, string> = {}): Record<string, string> =>
   Object.fromEntries(Object.entries(texts).map(([k, v]) => [k, v.trim()] as const).filter(([, v]) => v))

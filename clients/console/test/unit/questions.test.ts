@@ -1,6 +1,9 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { askToDelete } from '../../src/admin/dependants'
+import { useOutbox } from '../../src/phone/outbox/store'
+import ReportForm from '../../src/phone/ReportForm.vue'
+import { useReporting } from '../../src/phone/reporting'
 import SheetDialog from '../../src/reports/SheetDialog.vue'
 import { useSession } from '../../src/session/store'
 import { question } from '../../src/ui/ask'
@@ -42,5 +45,21 @@ it('questions more seriously injured than injured people before signing', async 
   await vi.waitUntil(() => question.value)
   expect(question.value?.text).toContain('重伤 5 人多于受伤 2 人')
   expect(requests.filter((url) => url.endsWith('/sign'))).toEqual([])
+  hide()
+})
+
+it('asks the same on the phone, whose follow-up keeps an emptied number of people to evacuate', async () => {
+  const [reporting, write] = [useReporting(), vi.spyOn(useOutbox(), 'write').mockResolvedValue('id')]
+  reporting.follow('thread', {
+    kind: 'OTHER', title: '滑坡', place: '上溪村', counts: { injured: 1, severe: 3 }, details: { to_move: '120' },
+  })
+  reporting.draft.details.to_move = ''
+  const hide = show(ReportForm)
+  at('report-send').click()
+  await vi.waitUntil(() => at('report-question') && !at('report-send').hasAttribute('aria-disabled'))
+  expect(at('report-question').textContent).toMatch(/3.*1/)
+  expect(write).not.toHaveBeenCalled()
+  at('report-send').click()
+  expect(write.mock.calls).toMatchObject([[{ form: { details: { to_move: '120' } } }]])
   hide()
 })
