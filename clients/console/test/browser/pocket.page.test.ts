@@ -83,4 +83,10 @@ it('keeps its tabs on a small screen, and lets a tap on "need help" be undone', 
   await page.getByTestId('confirm').tap()
   await page.getByTestId('own-warning').waitFor({ state: 'detached' })
   expect(await tabsEnd()).toBeLessThanOrEqual(560)
+
+  // The warning's bar and the hint about the lock screen leave the status keys whole.
+  await Promise.all([page.getByTestId('in-force').waitFor(), page.getByTestId('warning').waitFor()])
+  const cutOff = await page.getByTestId('status-needs_support').evaluate((key) =>
+    key.getBoundingClientRect().bottom - key.closest('.view')!.getBoundingClientRect().bottom)
+  expect(cutOff).toBeLessThan(1)
 }, 240000)
