@@ -59,7 +59,8 @@ interface Rules {
 }
 
 /** The keys go with their control, and a change that was answered would be made again. */
-const mayRepeat = (act: Act) => act.control.isConnected !== false && !act.hasMade
+const mayRepeat = (acts: Act[]) =>
+  acts.some((act) => act.control.isConnected !== false) && !acts.some((act) => act.hasMade)
 
 /** Sends a change under its Idempotency-Key. */
 export function change<T>(content: string, send: (key: ID) => Promise<T>, rules: Rules): Promise<T> {
@@ -71,7 +72,7 @@ export function change<T>(content: string, send: (key: ID) => Promise<T>, rules:
   }, (err: unknown) => {
     const keepsKey = rules.makesAnew && rules.mayRecur(err)
     if (keepsKey) for (const act of acts) act.unanswered.set(content, { key, at: Date.now() })
-    if (acts.length) rules.failed(err, acts.some(mayRepeat))
+    if (acts.length) rules.failed(err, mayRepeat(acts))
     throw err
   }))
 }

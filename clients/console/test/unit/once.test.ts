@@ -79,13 +79,6 @@ describe('an act', () => {
     expect(keys.map((key) => keys.indexOf(key))).toEqual([0, 0, 0, 3, 4, 5, 6, 7])
   })
 
-  it('waits for a change that its handler doesn\'t return, and holds up no other row', () => {
-    const row = (n: number) => h('button', { onClick: once(() => { void post(`/matters/${n}/take`) }) })
-    hide = show({ render: () => [row(1), row(2)] })
-    for (const b of document.querySelectorAll('button')) { b.click(); b.click() }
-    expect(keys).toHaveLength(2)
-  })
-
   it('says that a change without an answer may be made, and promises a safe retry only if it is one', async () => {
     async function said(work: () => Promise<unknown>, isConnected = true): Promise<unknown> {
       let text: unknown
@@ -101,6 +94,13 @@ describe('an act', () => {
     expect(await said(() => post('/groups').then(() => post('/orders')))).toMatch(/请先核实/)
     vi.stubGlobal('fetch', lost)
     expect(await said(() => get('/orders'))).toBe('连不上服务器')
+  })
+
+  it('waits for a change that its handler doesn\'t return, and holds up no other row', () => {
+    const row = (n: number) => h('button', { onClick: once(() => { void post(`/matters/${n}/take`) }) })
+    hide = show({ render: () => [row(1), row(2)] })
+    for (const b of document.querySelectorAll('button')) { b.click(); b.click() }
+    expect(keys).toHaveLength(2)
   })
 
   it('never holds up a call for help', () => {
@@ -188,7 +188,7 @@ describe('a second press', () => {
   })
   it('talks on a key that has taken the first one\'s place only if it is held', () => {
     const down = vi.fn()
-    for (const id of ['talk', 'sos']) at(id).addEventListener('pointerdown', () => down(id))
+    for (const id of ['talk', 'sos']) at(id).addEventListener('pointerdown', () => { down(id) })
     const finger = (type: string, id: string, ms: number, clientX = 0) =>
       passes(id, ms, new PointerEvent(type, { ...init, pointerType: 'touch', clientX }))
     click('a', 0, 1, 'touch')
