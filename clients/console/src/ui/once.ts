@@ -91,8 +91,8 @@ const covers = (r: DOMRect, e: MouseEvent) =>
 /** Drops the second half of a double click, tap or Enter, whatever has taken the first half's place. */
 export function dropSecondPresses(host: Window): () => void {
   let first: MouseEvent | undefined
-  /** The button that `first` has pressed, and where it was. */
-  let pressed: { button: Element; place: DOMRect } | undefined
+  /** The last button that has taken a press, and where it was. */
+  let pressed: { button: Element; place: DOMRect; by: Event } | undefined
   let firstEnter: KeyboardEvent | undefined
   let byFinger = false
   const follows = (e: Event, earlier: Event) => e.timeStamp - earlier.timeStamp < STILL_MS
@@ -106,21 +106,21 @@ export function dropSecondPresses(host: Window): () => void {
     byFinger = e.pointerType !== 'mouse'
     // A talk key acts before there is a click, and may lie where the first tap's button was.
     const key = within(e.target, TALK_KEY)
-    if (key && first && pressed && follows(e, first) && covers(pressed.place, e)) awaitHold(host, key, e)
+    if (key && pressed && follows(e, pressed.by) && covers(pressed.place, e)) awaitHold(host, key, e)
   })
   listeners.add(host, 'input', () => { firstEnter = undefined })
   listeners.add(host, 'click', (e) => {
     const help = within(e.target, HELP_KEY)
     if (!e.detail || (!help && within(e.target, ALWAYS))) return // the keyboard's and scripts' clicks have no count
     // A call for help is dropped only if the same key has just made it.
-    if (first && (help ? help === pressed?.button && follows(e, first) : isDouble(e, first))) {
+    if (help ? help === pressed?.button && follows(e, pressed.by) : first && isDouble(e, first)) {
       e.preventDefault()
       e.stopImmediatePropagation()
       return
     }
     const button = within(e.target, 'button')
-    first = button ? e : undefined
-    pressed = button ? { button, place: button.getBoundingClientRect() } : undefined
+    first = button && !help ? e : undefined
+    pressed = button ? { button, place: button.getBoundingClientRect(), by: e } : undefined
     if (first && byFinger) pauseUnder(host, e)
   })
   listeners.add(host, 'keydown', (e) => {
