@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import * as data from '../mock/data'
 import { CODE } from '../mock/phones'
 import { Mock } from '../mock/server'
-import { receipts, warn } from '../mock/warnings'
+import { own, receipts, warn } from '../mock/warnings'
 import { launch } from './launch'
 
 /** A GIF of one pixel. */
@@ -64,7 +64,7 @@ it('opens without a network, and sends what was written there once, also after i
 }, 240000)
 
 it('keeps its tabs on a small screen, and lets a tap on "need help" be undone', async () => {
-  data.messages.length = 0
+  data.messages.length = own.length = receipts.length = 0 // an earlier warning would cover the screen
   await site.close()
   site = new Mock('dist')
   const phone = await browser.newContext({ viewport: { width: 360, height: 560 }, isMobile: true, hasTouch: true })
@@ -84,8 +84,8 @@ it('keeps its tabs on a small screen, and lets a tap on "need help" be undone', 
   await page.getByTestId('own-warning').waitFor({ state: 'detached' })
   expect(await tabsEnd()).toBeLessThanOrEqual(560)
 
-  // The warning's bar and the hint about the lock screen leave the status keys whole.
-  await Promise.all([page.getByTestId('in-force').waitFor(), page.getByTestId('warning').waitFor()])
+  // The warning's bar and the other news leave the status keys whole.
+  await page.getByTestId('in-force').waitFor()
   const cutOff = await page.getByTestId('status-needs_support').evaluate((key) =>
     key.getBoundingClientRect().bottom - key.closest('.view')!.getBoundingClientRect().bottom)
   expect(cutOff).toBeLessThan(1)
