@@ -8,10 +8,11 @@ import ChatComposer from '../../src/phone/chat/ChatComposer.vue'
 import { useCompose } from '../../src/phone/compose'
 import { useOutbox } from '../../src/phone/outbox/store'
 import LoginAlert from '../../src/security/LoginAlert.vue'
-import { dropSecondPresses, once } from '../../src/ui/once'
+import { explain } from '../../src/ui/fault'
+import { dropSecondPresses, HOLD_MS, once } from '../../src/ui/once'
 import { STILL_MS } from '../../src/ui/still'
-import { RETRY_WITHIN_MS } from '../../src/wire/act'
-import { post } from '../../src/wire/http'
+import { perform, RETRY_WITHIN_MS } from '../../src/wire/act'
+import { get, post } from '../../src/wire/http'
 import { at, show } from './page'
 import { sources } from './sources'
 
@@ -58,7 +59,8 @@ describe('an act', () => {
   })
 
   it('keeps its key for a retry, but not for other words, after a refusal, or much later', async () => {
-    hide = show(EntryLine)
+    const onSubmit = once(() => post('/entries', { text: field().value }).catch(() => undefined))
+    hide = show({ render: () => h('form', { onSubmit }, [h('input'), h('button', { 'data-testid': 'entry-save' })]) })
     async function write(text: string, reply: typeof answer): Promise<void> {
       answer = reply
       await type(text)
@@ -75,6 +77,23 @@ describe('an act', () => {
     vi.setSystemTime(Date.now() + RETRY_WITHIN_MS)
     await write('乙', lost)
     expect(keys.map((key) => keys.indexOf(key))).toEqual([0, 0, 0, 3, 4, 5, 6, 7])
+  })
+
+  it('says that a change without an answer may be made, and promises a safe retry only if it is one', async () => {
+    async function said(work: () => Promise<unknown>, isConnected = true): Promise<unknown> {
+      let text: unknown
+      await perform({ isConnected }, async () => { text = await work().catch(explain) })
+      return text
+    }
+    answer = lost
+    expect(await said(() => post('/orders'))).toMatch(/不确定是否已发出.*不会重复发送/)
+    expect(await said(() => post('/orders'), false)).toMatch(/不确定是否已发出.*请先核实/)
+    expect(await said(() => post('/login'))).toBe('连不上服务器')
+    expect(await post('/orders').catch(explain)).toBe('连不上服务器') // nobody has pressed anything
+    answer = async () => { answer = lost; return new Response('{}') }
+    expect(await said(() => post('/groups').then(() => post('/orders')))).toMatch(/请先核实/)
+    vi.stubGlobal('fetch', lost)
+    expect(await said(() => get('/orders'))).toBe('连不上服务器')
   })
 
   it('waits for a change that its handler doesn\'t return, and holds up no other row', () => {
@@ -106,10 +125,43 @@ describe('an act', () => {
   })
 })
 
+describe('the duty log', () => {
+  let replies: ((r: Response | Promise<Response>) => void)[]
+  const written = vi.fn()
+  beforeEach(async () => {
+    replies = []
+    written.mockClear()
+    answer = () => new Promise((resolve) => { replies.push(resolve) })
+    hide = show(EntryLine, { onWritten: written })
+    await type('慢一')
+    await submit()
+    await type('慢二')
+  })
+
+  it('keeps what was typed while an entry was on its way', async () => {
+    replies[0](new Response('{}'))
+    await vi.waitFor(() => expect(written).toHaveBeenCalledWith(false))
+    expect(field().value).toBe('慢二')
+  })
+  it('takes the next entry at once, and keeps the first for a retry if its answer is lost', async () => {
+    await submit()
+    replies[0](lost())
+    replies[1](new Response('{}'))
+    await vi.waitFor(() => expect(field().value).toBe(''))
+    expect(at('entry-unsaved').textContent).toContain('未确认已记下：慢一')
+    at('entry-unsaved').querySelector('button')!.click()
+    await settled()
+    replies[2](new Response('{}'))
+    await vi.waitFor(() => expect(written.mock.calls).toEqual([[false], [true]]))
+    expect(keys.map((key) => keys.indexOf(key))).toEqual([0, 1, 0])
+  })
+})
+
 describe('a second press', () => {
   beforeEach(() => {
     document.body.innerHTML = '<button data-testid="a"></button><button data-testid="b"></button>'
-      + '<button data-testid="talk" data-hold></button><button data-testid="help" data-always></button>'
+      + '<button data-testid="talk" data-hold></button><button data-testid="help" data-always="help"></button>'
+      + '<button data-testid="sos" data-hold="emergency"></button>'
     hide = dropSecondPresses(window)
   })
   const passes = (id: string, timeStamp: number, e: Event) =>
@@ -130,6 +182,26 @@ describe('a second press', () => {
   })
   it('counts on the talk key and on a call for help', () => {
     expect([click('a', 0, 1), click('talk', 100, 2), click('help', 200, 3)]).toEqual([true, true, true])
+  })
+  it('adds nothing to a call for help by the same key', () => {
+    expect([0, 200, STILL_MS].map((ms) => click('help', ms, 1, 'touch', ms))).toEqual([true, false, true])
+  })
+  it('talks on a key that has taken the first one\'s place only if it is held', () => {
+    const down = vi.fn()
+    for (const id of ['talk', 'sos']) at(id).addEventListener('pointerdown', () => { down(id) })
+    const finger = (type: string, id: string, ms: number, clientX = 0) =>
+      passes(id, ms, new PointerEvent(type, { ...init, pointerType: 'touch', clientX }))
+    click('a', 0, 1, 'touch')
+    finger('pointerdown', 'talk', 120)
+    finger('pointerup', 'talk', 180)
+    vi.advanceTimersByTime(HOLD_MS)
+    finger('pointerdown', 'talk', 250)
+    expect(down).not.toHaveBeenCalled()
+    vi.advanceTimersByTime(HOLD_MS)
+    finger('pointerdown', 'sos', 260)
+    finger('pointerdown', 'talk', 270, 60) // beside the first button
+    finger('pointerdown', 'talk', STILL_MS)
+    expect(down.mock.calls.flat()).toEqual(['talk', 'sos', 'talk', 'talk'])
   })
   it('of Enter is dropped, unless something was typed in between', () => {
     const enter = (ms: number, repeat = false) => passes('a', ms, new KeyboardEvent('keydown', { ...init, key: 'Enter', repeat }))
