@@ -47,13 +47,17 @@ func (n *night) shortLivedWarning(s *place) (path string, err error) {
 	return "/warnings/" + id.String(), err
 }
 
-// warn warns a site's whole division, so the people of the sites below are recipients too. The simulated
-// devices recognise the warning by the tag in its texts. verb describes the action in the log.
+// warn warns the people of a site and of the sites below. The simulated devices recognise the warning by the tag in
+// its texts. verb describes the action in the log.
 func (n *night) warn(s *place, path string, id fusion.ID, tag, verb string) error {
 	from := s.withRole(dispatcher)
 	draft := notify.WarningDraft{
 		Hazard: "11B03", Colour: pick(n, []warning.Colour{warning.Red, warning.Orange}), Place: "全境", Issuer: "气象台",
 		Headline: tag + " 暴雨预警", Short: tag + " 暴雨，请转移", Spoken: tag + " 暴雨，请转移", Actual: true,
+	}
+	for _, below := range n.below(s) {
+		warned, _ := below.parts()
+		draft.Divisions = append(draft.Divisions, warned)
 	}
 	if err := n.post(from, id, path, draft, nil); err != nil {
 		return err

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 
 	"golang.org/x/sync/errgroup"
 
@@ -12,12 +13,20 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/warning"
 	"github.com/guantong-net/guantong/testbed/peer"
 	"github.com/guantong-net/guantong/testbed/rig/federation"
 )
 
-// unwarnedDivision is a division that no warning of the night concerns.
-const unwarnedDivision = "350102000000"
+// parts returns two divisions within a site's own. The night's warnings are for the first, and so also for the people
+// without a division. None concerns the second; a code outside the site wouldn't do, since it counts as mistyped.
+func (s *place) parts() (warned string, unwarned warning.Division) {
+	prefix := s.code + "2"
+	if len(s.code) == len("331100") && strings.HasSuffix(s.code, "00") { // a city or a province
+		prefix = s.code[:4]
+	}
+	return prefix + "98", state.DivisionOf(prefix + "99")
+}
 
 // administer sends a request as a site's administrator.
 func (n *night) administer(s *place, method, path string, body, answer any) error {
@@ -62,8 +71,9 @@ func (n *night) enterPeople() error {
 func (n *night) enterSite(s *place) error {
 	// A new site's default units belong to no person of the drill, so warnings must leave them out.
 	units, err := peer.List[state.Unit](n.ctx, s.node.Admin(), "/units")
+	_, unwarned := s.parts()
 	for _, u := range units {
-		err = errors.Join(err, n.putContact(s, state.Contact{Unit: u.Number, Division: unwarnedDivision}))
+		err = errors.Join(err, n.putContact(s, state.Contact{Unit: u.Number, Division: unwarned}))
 	}
 	people := append(s.present(), s.withRole(dispatcher))
 	for _, p := range people {
@@ -140,7 +150,7 @@ func (p *person) contact() state.Contact {
 	case head:
 		c.Deputy = p.place.withRole(deputy).unit
 	case dispatcher, radios:
-		c.Division = unwarnedDivision
+		_, c.Division = p.place.parts()
 	}
 	return c
 }

@@ -151,7 +151,8 @@ func dispatcherAt(ctx context.Context, s *site.Site, unit fusion.Number) (*sdk.C
 	// Give all units so far, including those that a new site comes with, a division outside the warned area.
 	units, err := harness.FirstPage[state.Unit](ctx, s.Nodes[0].Admin(), "/units")
 	for i := 0; i < len(units) && err == nil; i++ {
-		err = s.Nodes[0].Admin().Call(ctx, http.MethodPut, "/contacts/"+units[i].Number.String(), state.Contact{Division: "330102000000"}, nil)
+		err = s.Nodes[0].Admin().Call(ctx, http.MethodPut, "/contacts/"+units[i].Number.String(),
+			state.Contact{Division: "331124299000"}, nil)
 	}
 	if err != nil {
 		return nil, err
@@ -170,7 +171,11 @@ func (w *warningDrill) warn(ctx context.Context) error {
 	w.mu.Lock()
 	w.id, w.issued = sdk.NewID(), time.Now()
 	w.mu.Unlock()
-	_, err := w.atProvince.Warn(ctx, w.id, notify.WarningDraft{Hazard: "11B03", Colour: warning.Red, Divisions: []string{"331124"}, Place: "松阳县"})
+	draft := notify.WarningDraft{Hazard: "11B03", Colour: warning.Red, Place: "松阳县"}
+	for township := range townships { // the dispatchers live in another one
+		draft.Divisions = append(draft.Divisions, fmt.Sprint(331124101+township))
+	}
+	_, err := w.atProvince.Warn(ctx, w.id, draft)
 	w.drill.Say("the province has issued a red warning")
 	return err
 }
